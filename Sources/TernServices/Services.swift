@@ -19,7 +19,7 @@ public struct Services: Sendable {
   let logger: Logger?
   /// For leases and pauses.
   let clock: TaskClock
-  let leases = LeaseWatches()
+  let leases = LeaseTimers()
   let figures = ServiceFigures()
   /// The queues that were created from these services, with those of recurring tasks.
   package let queueNames = QueueNames()

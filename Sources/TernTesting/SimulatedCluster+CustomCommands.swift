@@ -76,7 +76,7 @@ extension SimulatedCluster {
 extension SimulatedCluster: CommandHost {
   var virtualMilliseconds: Int64 { turn.withLock { world.now } }
 
-  package func checkingSlots<Value>(_ command: String, _ body: (KeyWatch?) throws -> Value) throws -> Value {
+  package func checkingSlots<Value>(_ command: String, _ body: (KeyTracker?) throws -> Value) throws -> Value {
     try slotRule.run(at: command, warn: { warnings.append($0.message) }, body)
   }
 

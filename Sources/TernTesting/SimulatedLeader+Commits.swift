@@ -66,7 +66,7 @@ extension SimulatedLeader: CommitHost {
     }
   }
 
-  package func checkingSlots<Value>(at site: CallSite, _ body: (KeyWatch?) throws -> Value) throws -> Value {
+  package func checkingSlots<Value>(at site: CallSite, _ body: (KeyTracker?) throws -> Value) throws -> Value {
     try cluster.checkingSlots("\(site)", body)
   }
 }

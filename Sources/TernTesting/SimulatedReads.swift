@@ -48,7 +48,7 @@ final class SimulatedReads: ReadHost, @unchecked Sendable {
   private var commits: CommitState? { node.flatMap { cluster?.commitState(of: $0) } }
   private var notRunning: TernError { TernError(.notRunning, "\(name) is down or suspended") }
 
-  func runClosure(for target: ReadTarget, _ body: (KeyWatch?) throws -> Void) throws {
+  func runClosure(for target: ReadTarget, _ body: (KeyTracker?) throws -> Void) throws {
     let site: CallSite = target.site
     guard let cluster else { throw notRunning }
     try cluster.turn.withLock {
@@ -142,7 +142,7 @@ final class SimulatedReads: ReadHost, @unchecked Sendable {
             .command("EXISTS", "")
           )
           .token
-          call.take(LeaderSight(token.position, askedAt: askedAt))
+          call.take(LeaderPosition(token.position, askedAt: askedAt))
         } catch {
           try call.failed(error)
         }

@@ -20,7 +20,7 @@ package struct Coordinator: Sendable {
   /// The instances of this cluster that answer, without this one.
   var present: [Peer] = []
   var placement: Placement = Placement()
-  var watch: LeaderWatch = LeaderWatch()
+  var watch: LeaderMonitor = LeaderMonitor()
   var candidacy: Candidacy = Candidacy()
   var founding: Founding = Founding()
   var upkeep: Upkeep = Upkeep()

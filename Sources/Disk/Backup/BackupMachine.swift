@@ -12,7 +12,7 @@ package final class BackupMachine {
 
   package var calls: BackupCalls { place.calls }
   private let node: any BackupNode
-  private let place: BackupPlace
+  private let place: KnownBackupStore
   private let takeover: Takeover
   private let probe: StoreProbe
   private let plants: BackupPlants
@@ -42,7 +42,7 @@ package final class BackupMachine {
     self.node = node
     self.plants = plants
     let calls = BackupCalls(steady: steady)
-    place = BackupPlace(calls)
+    place = KnownBackupStore(calls)
     probe = StoreProbe(place)
     takeover = Takeover(node, claims, seed: seed, plants: plants)
   }
@@ -63,15 +63,15 @@ package final class BackupMachine {
 
   package func step() {
     guard !hasStopped else { return }
-    let turn: BackupTurn? = checkedTurn()
+    let turn: BackupLeadership? = checkedTurn()
     if let writers { advance(writers, turn) }
     if writers == nil, !hasStopped { seek(turn) }
     if turn == nil, !isStopping { probe.step() } else { probe.postpone() }
     report(turn)
   }
 
-  private func checkedTurn() -> BackupTurn? {
-    let turn: BackupTurn? = node.turn()
+  private func checkedTurn() -> BackupLeadership? {
+    let turn: BackupLeadership? = node.turn()
     let before: Int64? = exchange(&clockOffset, with: turn.map { $0.now - $0.steady })
     guard let before, let clockOffset,
       !(-BackupCatalog.clockTolerance...Self.clockStepMax).contains(clockOffset - before)
@@ -87,7 +87,7 @@ package final class BackupMachine {
 
   // MARK: a run
 
-  private func advance(_ writers: Writers, _ turn: BackupTurn?) {
+  private func advance(_ writers: Writers, _ turn: BackupLeadership?) {
     let session: BackupSession = writers.session
     let journal: (turn: Int, era: Int, end: Int64?) = node.journal { ($0.turn, $0.era, $0.endOfTurn) } ?? (0, 0, nil)
     if journal.turn != session.turn.number { session.isLeading = false }
@@ -127,7 +127,7 @@ package final class BackupMachine {
 
   // MARK: taking over
 
-  private func seek(_ turn: BackupTurn?) {
+  private func seek(_ turn: BackupLeadership?) {
     guard let turn else {
       seeking = nil
       takeovers = Attempts(pauseMax: 10_000)
@@ -187,7 +187,7 @@ package final class BackupMachine {
 
   // MARK: the status
 
-  private func problem(_ turn: BackupTurn) -> String? {
+  private func problem(_ turn: BackupLeadership) -> String? {
     if let error = writers.map({ $0.shipper.attempts.error ?? $0.keeper.error }) ?? takeovers.error {
       return error.description
     }
@@ -196,7 +196,7 @@ package final class BackupMachine {
       ? "another node still writes it, or its store is slow" : "it is more than \(Self.lagMax / 1000) seconds behind"
   }
 
-  private func report(_ turn: BackupTurn?) {
+  private func report(_ turn: BackupLeadership?) {
     var status: BackupStatus = BackupStatus()
     status.verifiedAt = writers?.keeper.verified?.wall
     status.byteCount = writers?.keeper.byteCount ?? 0

@@ -184,7 +184,7 @@ package struct Configuration: Sendable {
   }
   var statedDurability: DurabilityMode = .async
   package var membership: MembershipSettings = MembershipSettings()
-  package var ternSentinelState = SentinelStatePlace.auto
+  package var ternSentinelState = SentinelStateLocation.auto
   /// The number of replicas that receive an RDB at the same time. Others wait.
   package var ternReplFullSyncsMax = 4
   /// Bytes of superseded files of the append-only log that are kept for partial resyncs.
@@ -329,7 +329,7 @@ package enum DurabilityMode: String, CaseIterable, Sendable { case async, quorum
 
 /// Where a sentinel keeps its state: in its configuration file, or in a separate one. `auto` chooses the former if
 /// there is one and it is writable.
-package enum SentinelStatePlace: String, CaseIterable, Sendable { case auto, file, own }
+package enum SentinelStateLocation: String, CaseIterable, Sendable { case auto, file, own }
 
 /// `dir`.
 package struct WorkingDirectory: SpecialSetting, Equatable {

@@ -1,6 +1,6 @@
 /// Events by time; events of one time in the order in which they were scheduled. A binary heap.
 package struct EventQueue<Event> {
-  private var heap: [EventPlace] = []
+  private var heap: [EventPosition] = []
   /// Apart from the heap: other modules use this type unspecialized, which makes each move of an event slow.
   private var events: [Event?] = []
   private var freeSlots: [Int] = []
@@ -14,7 +14,7 @@ package struct EventQueue<Event> {
   package mutating func schedule(_ event: Event, at time: Int64) {
     let slot: Int = freeSlots.popLast() ?? events.count
     if slot == events.count { events.append(event) } else { events[slot] = event }
-    heap.append(EventPlace(time: time, sequence: sequence, slot: slot))
+    heap.append(EventPosition(time: time, sequence: sequence, slot: slot))
     sequence += 1
     var i = heap.count - 1
     while i > 0, before(i, (i - 1) / 2) {
@@ -46,7 +46,7 @@ package struct EventQueue<Event> {
   }
 }
 
-private struct EventPlace {
+private struct EventPosition {
   let time: Int64
   let sequence: UInt64
   let slot: Int

@@ -72,7 +72,7 @@ package struct MembershipTrial: Sendable {
     let application: UntidyClient? = untidiness.isEmpty ? nil : UntidyClient(world, untidiness)
     SocketFaults.inject(untidiness, into: world, for: duration)
     var size: Int = setup.size
-    var progress: ProgressWatch = ProgressWatch(
+    var progress: ProgressCheck = ProgressCheck(
       bound: 2000 + 16 * latency.upperBound + (losesPackets ? 4 * Self.stallMax : 0))
     if hasMemoryPressure { MemoryPressure.inject(into: world, seed: seed, for: duration) }
     let end: Int64 = world.now + duration

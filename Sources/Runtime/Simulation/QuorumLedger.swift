@@ -13,7 +13,7 @@ import TernReplication
 /// - a member with a valid read lease has all that anybody takes for committed, and nobody leads a later epoch;
 /// - an instance with `tern-votes no` neither leads nor gets a seat;
 /// - a node whose disk has everything that it acknowledged starts trusted;
-/// - only the log changes a follower's data, and no comparison finds a difference (`DataWatch`);
+/// - only the log changes a follower's data, and no comparison finds a difference (`ObservedData`);
 /// - no member has committed writes that its leader lacks, unless more have forgotten than the protocol survives.
 package struct QuorumLedger {
   /// The leader of each epoch, and its incarnation.
@@ -80,7 +80,7 @@ package struct QuorumLedger {
 }
 
 /// How much of one incarnation of a node has been checked.
-struct QuorumWatch {
+struct CheckedIncarnation {
   var role = QuorumMachine.Role.idle
   var epoch: UInt64 = 0
   var committed: Int64 = -1
@@ -114,7 +114,7 @@ extension World {
     node.watched.isAlarmed = core.quorum?.alarm != nil
     guard case .leading(let epoch, _) = machine.role else { return }
     if node.watched.epoch != epoch {
-      node.watched = QuorumWatch(role: machine.role, epoch: epoch)
+      node.watched = CheckedIncarnation(role: machine.role, epoch: epoch)
       note("\(node.name) leads epoch \(epoch) from offset \(machine.logEnd)")
       ledger.note(leader: node.host, node.incarnation, of: epoch)
       if !node.votes { ledger.note("\(node.name) leads, although it does not vote") }

@@ -3,7 +3,7 @@ internal import TernNode
 internal import TernReplication
 
 /// What the simulator has last seen of a member's data.
-struct DataWatch {
+struct ObservedData {
   /// Identifies the log that a follower has applied.
   fileprivate struct Position: Equatable {
     let replid: ReplicationID
@@ -28,9 +28,9 @@ struct DataWatch {
 extension SimulatedNode {
   /// After each event of a member. It only counts the keys, since comparing them would take too long here.
   func watchData(_ core: NodeCore) {
-    let before: DataWatch = dataWatch
+    let before: ObservedData = dataWatch
     let alarm: String? = core.quorum?.comparison.findings.alarm
-    dataWatch.position = DataWatch.Position(ofFollower: core)
+    dataWatch.position = ObservedData.Position(ofFollower: core)
     dataWatch.keyCount = core.quorum?.keyCount ?? 0
     dataWatch.isAlarmed = alarm != nil
     guard !world.ledger.hasDamagedData else { return }
@@ -42,12 +42,13 @@ extension SimulatedNode {
 
   /// Runs a call of the program, and compares all keys of a follower before and after it.
   func checkingFollowerData<Value>(_ core: NodeCore, _ call: () throws -> Value) rethrows -> Value {
-    guard let position = DataWatch.Position(ofFollower: core), SnapshotSource(core.engine).isAtRest else {
+    guard let position = ObservedData.Position(ofFollower: core), SnapshotSource(core.engine).isAtRest else {
       return try call()
     }
     let before: Snapshot = core.engine.takeSnapshot()
     defer {
-      if DataWatch.Position(ofFollower: core) == position, let key: [UInt8] = before.firstChangedKey(in: core.engine) {
+      if ObservedData.Position(ofFollower: core) == position, let key: [UInt8] = before.firstChangedKey(in: core.engine)
+      {
         world.ledger.note("\(name) follows, and a call has changed its key '\(printable(key))' outside the log")
       }
       core.engine.release(before)

@@ -31,9 +31,9 @@ package final class SimulatedNode: SimulatedProcess {
   /// Sees each effect first, and returns whether it has carried it out.
   var intercept: ((NodeEffect) -> Bool)?
   /// Which committed data of this run of the node were checked.
-  var watched = QuorumWatch()
-  var logWatch: LogWatch = LogWatch()
-  var dataWatch: DataWatch = DataWatch()
+  var watched = CheckedIncarnation()
+  var logWatch: CheckedLog = CheckedLog()
+  var dataWatch: ObservedData = ObservedData()
   /// The memory of its machine; nil: no limit.
   var memoryBytes: Int?
   /// Otherwise it only believes in the limit.
@@ -150,9 +150,9 @@ package final class SimulatedNode: SimulatedProcess {
     deadlineTimer = nil
     isLogBusy = false
     log = nil
-    watched = QuorumWatch()
-    logWatch = LogWatch()
-    dataWatch = DataWatch()
+    watched = CheckedIncarnation()
+    logWatch = CheckedLog()
+    dataWatch = ObservedData()
     var random = SplitMix64(seed: world.random.next())
     let world = self.world
     let runID = (0..<5).map { _ in String(random.next() & 0xffff_ffff | 0x1_0000_0000, radix: 16).dropFirst() }.joined()

@@ -4,7 +4,7 @@ internal import TernQuorum
 internal import TernReplication
 
 /// How much of a member's log has been compared with the committed one.
-struct LogWatch {
+struct CheckedLog {
   fileprivate var matched: Int64 = 0
   fileprivate var fullSyncs: Int = 0
   /// Where it could have continued when it sent its latest PSYNC.
@@ -20,7 +20,7 @@ extension World {
     let log: Log = core.engine.log
     let fullSyncs: Int = core.syncs.latest?.number ?? 0
     guard ledger.disasters == 0, !core.isReceivingSync, fullSyncs == node.logWatch.fullSyncs else {
-      node.logWatch = LogWatch(fullSyncs: fullSyncs)
+      node.logWatch = CheckedLog(fullSyncs: fullSyncs)
       return
     }
     if log.endOffset < node.logWatch.matched {

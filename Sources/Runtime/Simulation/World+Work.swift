@@ -3,8 +3,8 @@ internal import TernNode
 
 /// Long commands.
 extension World {
-  /// The node's lock is held for that long. Its events wait, and another thread sends its signs of life, as `BusyWatch`
-  /// in Sources/Runtime/Drivers does.
+  /// The node's lock is held for that long. Its events wait, and another thread sends its signs of life, as
+  /// `BusySignaller` in Sources/Runtime/Drivers does.
   package func occupy(_ node: SimulatedNode, for duration: Int64) {
     guard let identity = node.core?.process.identity, asleep[node.host] == nil else { return }
     noteFault("\(node.name) is busy for \(duration) ms")
@@ -29,7 +29,7 @@ extension World {
     }
   }
 
-  /// As `LeaseWatch` does.
+  /// As `BusyLeaseSender` does.
   private func renew(
     _ lease: BusyLease, of sender: SimulatedNode, with peer: SimulatedNode, answering questions: Int64, until end: Int64
   ) {

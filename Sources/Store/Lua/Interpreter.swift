@@ -160,7 +160,7 @@ package struct LuaInterpreter: ~Copyable {
   /// Functions that outlive the run, to which it gave an environment: with the prototype they had.
   var changedClosures: [(closure: UInt32, prototype: UInt32)] = []
   /// The globals of `inputName`, which are cleared at the run's end.
-  var inputs: [InputPlace] = []
+  var inputs: [InputGlobal] = []
   /// For numbers on their way to a text, and other things of at most `scratchSize` bytes.
   let scratch: UnsafeMutableRawPointer = .allocate(byteCount: scratchSize, alignment: 16)
   /// The captures of the pattern that is being matched.

@@ -100,9 +100,9 @@ extension Node {
   /// The leader's name for the history of that position: only the leader knows how much it shares with a former one.
   /// Nil if it does not know the name.
   private func presentName(of place: LogPosition, until end: ContinuousClock.Instant) async throws -> String? {
-    let sight: LeaderSight
+    let sight: LeaderPosition
     do {
-      sight = try await LeaderSight(askingFrom: self, within: end - clock.now)
+      sight = try await LeaderPosition(askingFrom: self, within: end - clock.now)
     } catch let error as TernError
       where error.code == .unavailable || error.code == .notRunning || error.code == .loading
       || NotLeading.isSaid(by: error.message)

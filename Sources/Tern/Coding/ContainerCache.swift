@@ -1,5 +1,5 @@
 /// The object that a keyed container reads.
-final class ObjectPlace {
+final class ObjectPosition {
   let document: Unmanaged<JSONDocument>
   let names: KeyNames?
   @exclusivity(unchecked) var index: Int
@@ -36,7 +36,7 @@ struct ContainerCache: ~Copyable {
     let keyType: ObjectIdentifier
     /// A retained `Holder`, which owns the other two.
     let holder: UnsafeMutableRawPointer
-    let place: Unmanaged<ObjectPlace>
+    let place: Unmanaged<ObjectPosition>
     let storage: ContainerStorage
   }
 
@@ -67,7 +67,7 @@ struct ContainerCache: ~Copyable {
 
   @inline(never)
   private mutating func add<Key>(keyedBy type: Key.Type, for reader: JSONReader) -> KeyedDecodingContainer<Key> {
-    let place: ObjectPlace = reader.place(keyedBy: type)
+    let place: ObjectPosition = reader.place(keyedBy: type)
     let container: KeyedDecodingContainer<Key> = place.newContainer()
     // A program with many types replaces those that this call has not needed.
     if count == Self.countMax, used != .max { evict(at: (~used).trailingZeroBitCount) }
@@ -97,7 +97,7 @@ struct ContainerCache: ~Copyable {
   @inline(never)
   private mutating func evict(at index: Int) {
     let entry: Entry = entries.start[index]
-    let place: ObjectPlace = entry.place.takeUnretainedValue()
+    let place: ObjectPosition = entry.place.takeUnretainedValue()
     place.keptDocument = place.document.takeUnretainedValue()
     count -= 1
     entries.start[index] = entries.start[count]

@@ -21,7 +21,7 @@ struct JSONReader: Decoder, SingleValueDecodingContainer {
     return document.containers.container(keyedBy: type, for: self)
   }
 
-  func place(keyedBy type: (some CodingKey).Type) -> ObjectPlace { ObjectPlace(self, names: KeyNames(of: type)) }
+  func place(keyedBy type: (some CodingKey).Type) -> ObjectPosition { ObjectPosition(self, names: KeyNames(of: type)) }
 
   @inline(never)
   func newContainer<Key>() -> KeyedDecodingContainer<Key> { place(keyedBy: Key.self).newContainer() }
@@ -60,13 +60,13 @@ struct JSONReader: Decoder, SingleValueDecodingContainer {
   }
 }
 
-extension ObjectPlace {
+extension ObjectPosition {
   func newContainer<Key>() -> KeyedDecodingContainer<Key> { KeyedDecodingContainer(ObjectReader(place: self)) }
 }
 
 /// It is one reference, because the standard library copies it for each field.
 private struct ObjectReader<Key: CodingKey>: KeyedDecodingContainerProtocol {
-  let place: ObjectPlace
+  let place: ObjectPosition
 
   @inline(__always) var reader: JSONReader { place.reader }
   var codingPath: [any CodingKey] { reader.codingPath }

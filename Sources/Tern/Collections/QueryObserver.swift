@@ -121,7 +121,7 @@ final class QueryObserver<Value: Record>: @unchecked Sendable {
 
   /// A task with an executor of its own, as in a simulation, must not run the rounds that other tasks wait for.
   private func findSharedQuery(on host: any RecordHost) throws -> SharedQuery<Value>? {
-    guard host is NodeRecordHost, SlotTurns.isTaskInPool else { return nil }
+    guard host is NodeRecordHost, SlotLocks.isTaskInPool else { return nil }
     guard let key: SharedQueries.Key = SharedQueries.Key(search, limit: limit, site: site) else { return nil }
     let registry: SharedQueries = try host.reads.context.sharedQueries
     return registry.query(for: key) { SharedQuery(evaluator: QueryObserver(evaluating: self), key: key, in: registry) }

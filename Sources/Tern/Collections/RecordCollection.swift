@@ -32,7 +32,7 @@ public struct RecordCollection<Value: Record>: Sendable {
   var backend: Backend { state.backend }
   /// nil in a simulation and on a Redis Cluster.
   @inline(__always)
-  var places: PlaceTable? { state.places }
+  var places: CallSiteTable? { state.places }
 
   /// - Parameter refusal: the error of every call, if the caller's options do not fit the backend
   init(_ backend: Backend, refusal: TernError? = nil) {
@@ -133,7 +133,7 @@ public struct RecordCollection<Value: Record>: Sendable {
     }
     let json: Bytes? = try schema.naming(key) { try host.string(at: key.name) }
     guard json != nil || schema.spellings(of: key) == nil else { return try get([id], fileID: fileID, line: line)[0] }
-    let (place, began): (CallPlace?, Int) = beginGet(isFound: json != nil, fileID, line)
+    let (place, began): (CallSiteHandle?, Int) = beginGet(isFound: json != nil, fileID, line)
     defer { if began != 0 { withExtendedLifetime(state) { place?.endBrief(since: began) } } }
     guard let json else { return nil }
     return try schema.decode(json.array, id: key.id)
@@ -143,14 +143,14 @@ public struct RecordCollection<Value: Record>: Sendable {
   private func record(_ id: Value.ID, in stored: RecordSnapshot.Stored, _ fileID: StaticString, _ line: UInt) throws
     -> Value?
   {
-    let (place, began): (CallPlace?, Int) = beginGet(isFound: stored.exists, fileID, line)
+    let (place, began): (CallSiteHandle?, Int) = beginGet(isFound: stored.exists, fileID, line)
     defer { if began != 0 { withExtendedLifetime(state) { place?.endBrief(since: began) } } }
     return try stored.record(id, schema)
   }
 
   @inline(__always)
-  private func beginGet(isFound: Bool, _ fileID: StaticString, _ line: UInt) -> (CallPlace?, began: Int) {
-    guard let place: CallPlace = place(.get, fileID, line) else { return (nil, 0) }
+  private func beginGet(isFound: Bool, _ fileID: StaticString, _ line: UInt) -> (CallSiteHandle?, began: Int) {
+    guard let place: CallSiteHandle = place(.get, fileID, line) else { return (nil, 0) }
     if isFound { place.add(1, to: .found) }
     return (place, place.beginBrief())
   }
@@ -401,7 +401,7 @@ private final class CollectionState: Sendable {
   let queue: QueueHandle?
   let successor: Successor?
   let reads: NodeReads?
-  let places: PlaceTable?
+  let places: CallSiteTable?
   let obstacles: ObstacleNotes?
   let database: Int
   /// The instance is past its first sync.

@@ -74,8 +74,8 @@ public struct RecordSelection<Value: Record>: Sendable {
   ) async throws -> RecordPage<Value> {
     let search: RecordSearch<Value> = try RecordSearch(query, collection.schema)
     if size <= RecordSearch<Value>.lockedBudget, let snapshot: RecordSnapshot = collection.settled(consistency) {
-      let place: CallPlace? = collection.place(.query, fileID, line)
-      let began: Int = CallPlace.now
+      let place: CallSiteHandle? = collection.place(.query, fileID, line)
+      let began: Int = CallSiteHandle.now
       let page: RecordPage<Value>? = try snapshot.search(collection.schema) { view in
         guard let page: RecordPage<Value> = try search.pageInPlace(size, after: cursor, in: view) else { return nil }
         search.charge(place, in: view)
@@ -83,7 +83,7 @@ public struct RecordSelection<Value: Record>: Sendable {
       }
       if let page {
         place?.add(1, to: .calls)
-        place?.noteRun(nanoseconds: CallPlace.now &- began)
+        place?.noteRun(nanoseconds: CallSiteHandle.now &- began)
         return page
       }
     }

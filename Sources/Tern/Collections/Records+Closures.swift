@@ -343,7 +343,7 @@ extension Writer {
 
   /// As `exists`, but a follower's transaction does not depend on the key's value.
   private borrowing func isPresent(_ key: Bytes) -> Bool {
-    guard let watch: KeyWatch = reader.direct.watch, watch.ids != nil, database.peek(key) != nil else {
+    guard let watch: KeyTracker = reader.direct.watch, watch.ids != nil, database.peek(key) != nil else {
       return exists(key)
     }
     watch.references.append(key)

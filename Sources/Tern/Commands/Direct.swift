@@ -131,10 +131,10 @@ struct DirectAccess {
   let database: TernEngine.Database
   /// Notes all keys; nil if the program does not check their slots. Counting references would cost more than a small
   /// value.
-  private let watching: Unmanaged<KeyWatch>?
-  var watch: KeyWatch? { watching?.takeUnretainedValue() }
+  private let watching: Unmanaged<KeyTracker>?
+  var watch: KeyTracker? { watching?.takeUnretainedValue() }
 
-  init(_ database: TernEngine.Database, watch: KeyWatch? = nil) {
+  init(_ database: TernEngine.Database, watch: KeyTracker? = nil) {
     self.database = database
     watching = watch.map { .passUnretained($0) }
   }
@@ -145,7 +145,7 @@ struct DirectAccess {
   @inline(never)
   private func tellWatch(_ key: UnsafeRawBufferPointer) { watching?._withUnsafeGuaranteedRef { $0.note(key) } }
 
-  /// For a key whose value decides about the result: see `KeyWatch.require`.
+  /// For a key whose value decides about the result: see `KeyTracker.require`.
   @inline(__always)
   private func require(_ key: UnsafeRawBufferPointer) throws(TernError) { if watching != nil { try askWatch(key) } }
 

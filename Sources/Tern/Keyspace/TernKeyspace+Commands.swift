@@ -87,7 +87,7 @@ extension TernKeyspace {
   }
 
   /// The row of a command in the statistics; nil in a simulation and on a Redis Cluster, which keep none.
-  func place(at site: CallSite, named name: String) -> CallPlace? {
+  func place(at site: CallSite, named name: String) -> CallSiteHandle? {
     guard case .node(let leader, _) = backend else { return nil }
     return leader.node.places.place(at: site, command: name)
   }
@@ -96,8 +96,8 @@ extension TernKeyspace {
   nonisolated(nonsending) func measuring<Value>(
     _ name: String, at site: CallSite, _ call: nonisolated(nonsending) () async throws -> Value
   ) async throws -> Value {
-    let place: CallPlace? = place(at: site, named: name)
-    let began: Int = CallPlace.now
+    let place: CallSiteHandle? = place(at: site, named: name)
+    let began: Int = CallSiteHandle.now
     place?.add(1, to: .calls)
     // The row is valid only while the node is alive.
     defer { withExtendedLifetime(self) { place?.noteEnd(since: began, running: 0) } }

@@ -92,7 +92,7 @@ extension Leader {
     }
   }
 
-  private func place(wantsToken: Bool) throws(TernError) -> (place: NodeCore.LeaderPlace, isRelayed: Bool) {
+  private func place(wantsToken: Bool) throws(TernError) -> (place: NodeCore.LeaderAddress, isRelayed: Bool) {
     try node.enterCoreTyped(refuses: false) { core in
       let place = core.leaderPlace
       // The position of its log is not final until the first follower connects.

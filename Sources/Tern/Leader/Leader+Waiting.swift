@@ -33,7 +33,7 @@ extension Leader {
     try await command.resolveIDs(on: self)
     if let reply: Reply = try await takeIfReady(command) { return reply }
 
-    let place: WaitingLines.Place = node.waiters.lines.join(command.line)
+    let place: WaiterQueues.Place = node.waiters.lines.join(command.line)
     defer { node.waiters.lines.leave(place) }
     try await pause(place.turn, until: end)
     while node.clock.now < end {

@@ -44,8 +44,8 @@ public struct Leader: Sendable {
   public func run<Value>(_ command: KeyspaceCommand<Value>) async throws -> Value {
     // The attributes keep each typed method from getting its own copy, which would add a sixth to this module's code.
     noteObstacles(of: [command.request])
-    let place: CallPlace = node.places.place(of: command.request)
-    let began: Int = CallPlace.now
+    let place: CallSiteHandle = node.places.place(of: command.request)
+    let began: Int = CallSiteHandle.now
     place.add(1, to: .calls)
     defer { withExtendedLifetime(node) { place.noteEnd(since: began, running: 0) } }
     return try await following {

@@ -25,7 +25,7 @@ final class Successor: Sendable {
   private let knowsSwitch: Atomic<Bool> = Atomic(false)
   private let state: Mutex<State> = Mutex(State())
   /// One task at a time asks the leader.
-  private let turns: SlotTurns = SlotTurns()
+  private let turns: SlotLocks = SlotLocks()
 
   var cluster: RedisClusterKeyspace? { isOpen.load(ordering: .acquiring) ? state.withLock { $0.cluster } : nil }
 

@@ -50,7 +50,7 @@ extension Node {
       return try enter(despite: failure, at: site, body)
     }
     // The lock orders these calls, so they share one lane.
-    let place: CallPlace? = if let site { places.place(site, .write, thread: 0) } else { nil }
+    let place: CallSiteHandle? = if let site { places.place(site, .write, thread: 0) } else { nil }
     let began: Int = place?.beginBrief() ?? 0
     places.locked.pointee = place
     let result: Result<Value, Failure>
@@ -71,7 +71,7 @@ extension Node {
     host.exitCore()
     if began != 0 {
       place?.endBrief(since: began)
-    } else if held > ClosureWatch.tickNanosecondsMax {
+    } else if held > SlowCallLog.tickNanosecondsMax {
       place?.noteRun(nanoseconds: Int(held))
     }
     if let site { closures.note(held, site) }

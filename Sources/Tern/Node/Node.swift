@@ -38,7 +38,7 @@ public final class Node: Service, Sendable {
   let ending: NodeEnding
   package var stopNotice: StopNotice { ending.notice }
   private let log: ProgramLog?
-  let closures: ClosureWatch
+  let closures: SlowCallLog
   let commands: CommandRegistry
   package var types: TypeRegistry { commands.types }
   /// Set in a cluster with a quorum.
@@ -50,7 +50,7 @@ public final class Node: Service, Sendable {
   let successor: Successor = Successor()
   let reads: NodeReads
   /// Its profile belongs to `reads`.
-  let places: PlaceTable
+  let places: CallSiteTable
   /// Converts values of the program's own types to bytes: ``Configuration/coder``.
   public let coder: any ValueCoder
   let leaderTimeout: Duration
@@ -83,7 +83,7 @@ public final class Node: Service, Sendable {
     options.onShutdown = { _ in ended.finish() }
     unwaited = settings.ternDurability == .quorum ? UnwaitedWrites(logger: logger) : nil
     logsUnwaitedWrites = unwaited != nil
-    closures = ClosureWatch(limit: configuration.longestClosure, slotCheck: configuration.slotCheck, logger: logger)
+    closures = SlowCallLog(limit: configuration.longestClosure, slotCheck: configuration.slotCheck, logger: logger)
     coder = configuration.coder
     leaderTimeout = configuration.leaderTimeout
     functionLibraries = configuration.functionLibraries.map { Array($0.utf8) }

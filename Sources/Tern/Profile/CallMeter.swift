@@ -4,14 +4,14 @@ internal import TernIndex
 
 /// Measures one call that may wait, or run several times. Its task uses it, and must end it.
 package final class CallMeter: @unchecked Sendable {
-  let place: CallPlace
-  private let table: PlaceTable
-  private let began: Int = CallPlace.now
+  let place: CallSiteHandle
+  private let table: CallSiteTable
+  private let began: Int = CallSiteHandle.now
   private var runs: Int = 0
   private var running: Int = 0
   private var longestRun: Int = 0
 
-  init(_ place: CallPlace, in table: PlaceTable) {
+  init(_ place: CallSiteHandle, in table: CallSiteTable) {
     self.place = place
     self.table = table
   }
@@ -28,7 +28,7 @@ package final class CallMeter: @unchecked Sendable {
   }
 
   fileprivate func endRun(since start: Int) {
-    let length: Int = CallPlace.now &- start
+    let length: Int = CallSiteHandle.now &- start
     runs += 1
     running += length
     longestRun = max(longestRun, length)
@@ -41,7 +41,7 @@ package final class CallMeter: @unchecked Sendable {
 extension CallMeter? {
   @inline(__always)
   func run<Value>(_ body: () throws -> Value) rethrows -> Value {
-    let start: Int = self == nil ? 0 : CallPlace.now
+    let start: Int = self == nil ? 0 : CallSiteHandle.now
     defer { self?.endRun(since: start) }
     return try body()
   }
@@ -49,7 +49,7 @@ extension CallMeter? {
   /// A run on a snapshot.
   package func run<Value>(in db: borrowing Reader, _ body: (borrowing Reader) throws -> Value) rethrows -> Value {
     guard let meter: CallMeter = self else { return try body(db) }
-    let start: Int = CallPlace.now
+    let start: Int = CallSiteHandle.now
     defer { meter.endRun(since: start) }
     db.trace?.place = meter.place
     return try body(db)
@@ -58,7 +58,7 @@ extension CallMeter? {
   /// A run under the node's lock.
   func run<Value>(writing db: borrowing Writer, _ body: (borrowing Writer) throws -> Value) rethrows -> Value {
     guard let meter: CallMeter = self else { return try body(db) }
-    let start: Int = CallPlace.now
+    let start: Int = CallSiteHandle.now
     meter.holdLock(true)
     defer {
       meter.holdLock(false)
@@ -68,16 +68,16 @@ extension CallMeter? {
   }
 }
 
-extension PlaceTable {
+extension CallSiteTable {
   func meter(_ site: CallSite, _ kind: CallKind) -> CallMeter { CallMeter(place(site, kind), in: self) }
 
   /// The row of a named call, such as a pipeline or a custom command. The name is shown, so it must not hold data.
-  func place(at site: CallSite, command name: String) -> CallPlace {
+  func place(at site: CallSite, command name: String) -> CallSiteHandle {
     place(site, .command, subjectID: name.utf8.reduce(0) { $0 &* 31 &+ UInt($1) }, subject: name)
   }
 
   /// Only the name of a command that the node knows is shown, since any other word may be a value.
-  func place(of request: KeyspaceRequest) -> CallPlace {
+  func place(of request: KeyspaceRequest) -> CallSiteHandle {
     let name: ArraySlice<UInt8> = request.bytes.prefix(Int(request.ends.first ?? 0))
     return place(
       request.site ?? .unknown, .command, subjectID: name.reduce(0) { $0 &* 31 &+ UInt($1) },
@@ -87,13 +87,13 @@ extension PlaceTable {
 
 extension RecordCollection {
   @inline(__always)
-  func place(_ kind: CallKind, _ fileID: StaticString, _ line: UInt) -> CallPlace? {
+  func place(_ kind: CallKind, _ fileID: StaticString, _ line: UInt) -> CallSiteHandle? {
     places?.place(
       CallSite(fileID, line), kind, subjectID: UInt(bitPattern: ObjectIdentifier(schema)), subject: schema.layout.name)
   }
 
   package func meter(_ kind: CallKind, _ fileID: StaticString, _ line: UInt) -> CallMeter? {
-    guard let places, let place: CallPlace = place(kind, fileID, line) else { return nil }
+    guard let places, let place: CallSiteHandle = place(kind, fileID, line) else { return nil }
     return CallMeter(place, in: places)
   }
 

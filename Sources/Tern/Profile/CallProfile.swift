@@ -11,15 +11,15 @@ package final class CallProfile: Sendable {
   /// Shorter runs never reach the slow log, whose threshold can only be read under the node's lock.
   static var slowNanosecondsMin: Int { 1_000_000 }
 
-  let table: PlaceTable = PlaceTable()
+  let table: CallSiteTable = CallSiteTable()
   /// Only set by `init`. The host owns this profile, through its node.
   nonisolated(unsafe) private(set) weak var host: NodeHost?
-  private let closures: ClosureWatch
-  private let rows: Mutex<[PlaceRow]> = Mutex([])
+  private let closures: SlowCallLog
+  private let rows: Mutex<[CallSiteRow]> = Mutex([])
   /// Counts all further places once the table is full.
-  private let overflow: Atomic<Unmanaged<PlaceRow>?> = Atomic(nil)
+  private let overflow: Atomic<Unmanaged<CallSiteRow>?> = Atomic(nil)
 
-  init(_ host: NodeHost, _ closures: ClosureWatch) {
+  init(_ host: NodeHost, _ closures: SlowCallLog) {
     self.closures = closures
     self.host = host
     table.owner.initialize(to: .passUnretained(self))
@@ -32,23 +32,25 @@ package final class CallProfile: Sendable {
     ((engine.delegate as? NodeCore)?.program.reads as? ReadContext)?.profile
   }
 
-  var report: CallReport { CallReport(own: rows.withLock { $0 }.map(PlaceFigures.init)) }
+  var report: CallReport { CallReport(own: rows.withLock { $0 }.map(CallSiteFigures.init)) }
 
   func reset() {
     for row in rows.withLock({ $0 }) { row.reset() }
     closures.forgetSlowPlaces()
   }
 
-  func addRow(_ key: PlaceTable.Key, _ site: CallSite, _ kind: CallKind, _ subject: String) -> Unmanaged<PlaceRow> {
-    if let row: Unmanaged<PlaceRow> = overflow.load(ordering: .acquiring) { return row }
+  func addRow(_ key: CallSiteTable.Key, _ site: CallSite, _ kind: CallKind, _ subject: String) -> Unmanaged<CallSiteRow>
+  {
+    if let row: Unmanaged<CallSiteRow> = overflow.load(ordering: .acquiring) { return row }
     return rows.withLock { rows in
-      if let row: Unmanaged<PlaceRow> = table.search(key).row ?? overflow.load(ordering: .relaxed) { return row }
-      let row: PlaceRow
-      if rows.count < PlaceTable.rowsMax {
-        row = PlaceRow(key, place: site.isInProgram ? "\(site)" : "(no place)", kind: kind, subject: subject, in: self)
+      if let row: Unmanaged<CallSiteRow> = table.search(key).row ?? overflow.load(ordering: .relaxed) { return row }
+      let row: CallSiteRow
+      if rows.count < CallSiteTable.rowsMax {
+        row = CallSiteRow(
+          key, place: site.isInProgram ? "\(site)" : "(no place)", kind: kind, subject: subject, in: self)
         table.publish(row)
       } else {
-        row = PlaceRow(key, place: "(other places)", kind: nil, subject: "", in: self)
+        row = CallSiteRow(key, place: "(other places)", kind: nil, subject: "", in: self)
         overflow.store(.passUnretained(row), ordering: .releasing)
       }
       rows.append(row)
@@ -58,14 +60,14 @@ package final class CallProfile: Sendable {
 
   // MARK: slow calls
 
-  func report(_ row: PlaceRow, ranFor nanoseconds: Int64) {
+  func report(_ row: CallSiteRow, ranFor nanoseconds: Int64) {
     host?.soon { Self.addToSlowLog(row, nanoseconds, $0.engine) }
-    // `ClosureWatch.note` has logged those that hold the lock.
+    // `SlowCallLog.note` has logged those that hold the lock.
     guard row.kind != .write, row.kind != .transaction else { return }
     closures.noteUnlocked(nanoseconds, row.call, at: row.place, advice: row.finding.withLock { $0?.advice })
   }
 
-  private static func addToSlowLog(_ row: PlaceRow, _ nanoseconds: Int64, _ engine: Engine) {
+  private static func addToSlowLog(_ row: CallSiteRow, _ nanoseconds: Int64, _ engine: Engine) {
     let threshold: Int64 = engine.settings.slowlogMicroseconds
     guard threshold >= 0, nanoseconds / 1000 >= threshold, let record = engine.table.find("records") else { return }
     // An entry needs a command, but must not count as a call of that command.
@@ -80,7 +82,7 @@ package final class CallProfile: Sendable {
 
 extension Reader {
   /// The place that is charged for this reader's records.
-  var place: CallPlace? {
+  var place: CallSiteHandle? {
     if let trace { return trace.place }
     return CallProfile.of(database.engine)?.table.locked.pointee
   }

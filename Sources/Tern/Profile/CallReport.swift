@@ -2,7 +2,7 @@ internal import Synchronization
 internal import TernEngine
 
 /// One row of RECORDS CALLS.
-struct PlaceFigures: Sendable {
+struct CallSiteFigures: Sendable {
   /// By their names in the reply.
   enum Figure: String, CaseIterable {
     case calls
@@ -17,7 +17,7 @@ struct PlaceFigures: Sendable {
   private var figures: [Figure: Int] = [:]
   private var finding: QueryFinding?
 
-  init(_ row: PlaceRow) {
+  init(_ row: CallSiteRow) {
     place = row.place
     call = row.call
     finding = row.finding.withLock { $0 }
@@ -42,7 +42,7 @@ struct PlaceFigures: Sendable {
 
   subscript(figure: Figure) -> Int { figures[figure] ?? 0 }
 
-  mutating func add(_ other: PlaceFigures) {
+  mutating func add(_ other: CallSiteFigures) {
     if finding == nil || other.finding != nil && other.rank > rank { finding = other.finding }
     for figure in Figure.allCases {
       figures[figure] = figure == .slowest ? max(self[figure], other[figure]) : self[figure] &+ other[figure]
@@ -76,14 +76,14 @@ struct PlaceFigures: Sendable {
 
 /// The sum of the tables of some instances, and the instances that it lacks.
 struct CallReport: Sendable {
-  private var rows: [[String]: PlaceFigures] = [:]
+  private var rows: [[String]: CallSiteFigures] = [:]
   private var instanceCount: Int = 0
   /// A sentence for each.
   var missing: [String] = []
 
-  init(own figures: [PlaceFigures]) { add(figures) }
+  init(own figures: [CallSiteFigures]) { add(figures) }
 
-  private mutating func add(_ figures: [PlaceFigures]) {
+  private mutating func add(_ figures: [CallSiteFigures]) {
     instanceCount += 1
     for row in figures where row[.calls] > 0 {
       if rows[[row.place, row.call]]?.add(row) == nil { rows[[row.place, row.call]] = row }
@@ -94,7 +94,7 @@ struct CallReport: Sendable {
   mutating func add(_ reply: RESPValue?, of member: String) {
     if let failure: String = Self.failure(in: reply, of: member) { return missing.append(failure) }
     guard let places: [RESPValue] = reply?["places"]?.elements,
-      case let figures = places.compactMap(PlaceFigures.init(reply:)),
+      case let figures = places.compactMap(CallSiteFigures.init(reply:)),
       figures.count == places.count
     else { return missing.append("\(member) has sent a reply that this release cannot read") }
     add(figures)
@@ -111,7 +111,7 @@ struct CallReport: Sendable {
 
   /// The places with the most time come first.
   func reply(limit: Int) -> RESPValue {
-    let worst: [PlaceFigures] = rows.values.map { (time: $0[.time], waited: $0[.waited], row: $0) }
+    let worst: [CallSiteFigures] = rows.values.map { (time: $0[.time], waited: $0[.waited], row: $0) }
       .sorted { ($1.time, $1.waited, $0.row.place, $0.row.call) < ($0.time, $0.waited, $1.row.place, $1.row.call) }.map(
         \.row)
     return map([

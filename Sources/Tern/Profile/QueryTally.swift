@@ -34,7 +34,7 @@ extension RecordSearch {
 
   /// Moves the tally to a place. The query is explained if it is the first one there, or costs twice as much as the
   /// last one explained.
-  func charge(_ place: CallPlace?, in view: IndexView) {
+  func charge(_ place: CallSiteHandle?, in view: IndexView) {
     guard let place else { return }
     let decoded: Int = tally.decoded.exchange(0, ordering: .relaxed)
     let returned: Int = tally.returned.exchange(0, ordering: .relaxed)
@@ -46,7 +46,7 @@ extension RecordSearch {
     let isWasteful: Bool = entries >= 0 || decoded > 2 * returned + 1
     let cost: Int = isWasteful ? (max(decoded, entries) + 1) * Self.wasteWeight : decoded
     guard cost >= place.row._withUnsafeGuaranteedRef({ $0.nextFindingCost.load(ordering: .relaxed) }) else { return }
-    let row: PlaceRow = place.row.takeUnretainedValue()
+    let row: CallSiteRow = place.row.takeUnretainedValue()
     let new: QueryFinding = finding(suggestsIndex: isWasteful, in: view)
     row.finding.withLock { finding in
       guard cost >= row.nextFindingCost.load(ordering: .relaxed) else { return }

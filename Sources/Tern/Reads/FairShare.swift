@@ -71,9 +71,9 @@ final class FairShare: TaskExecutor, @unchecked Sendable {
       return first
     }
     guard let first else { return }
-    let began: Int = CallPlace.now
+    let began: Int = CallSiteHandle.now
     first.job.runSynchronously(on: first.share.asUnownedTaskExecutor())
-    let duration: UInt64 = UInt64(clamping: CallPlace.now - began)
+    let duration: UInt64 = UInt64(clamping: CallSiteHandle.now - began)
     queue.withLock { _ in
       first.share.virtualEnd = max(first.share.virtualEnd, first.virtualStart) + duration
       first.share.expectedDuration = max(duration, first.share.expectedDuration / 2)

@@ -8,11 +8,11 @@ final class NodeReads: ReadHost {
   let context: ReadContext
   let questions: SnapshotQuestions
   private let host: NodeHost
-  let closures: ClosureWatch
+  let closures: SlowCallLog
   private let commits: CommitState
   private let defaultLimit: ReadCall.Limit
 
-  init(_ host: NodeHost, _ commands: CommandRegistry, _ closures: ClosureWatch, _ profile: CallProfile, limit: Duration)
+  init(_ host: NodeHost, _ commands: CommandRegistry, _ closures: SlowCallLog, _ profile: CallProfile, limit: Duration)
   {
     self.host = host
     self.closures = closures
@@ -31,7 +31,7 @@ final class NodeReads: ReadHost {
   @inline(__always) var hasSlotCheck: Bool { closures.slotCheck != .off }
   @inline(__always) var hasOpenOutcomes: Bool { commits.hasOpenOutcomes }
 
-  func runClosure(for target: ReadTarget, _ body: (KeyWatch?) throws -> Void) throws {
+  func runClosure(for target: ReadTarget, _ body: (KeyTracker?) throws -> Void) throws {
     let site: CallSite = target.site
     // The conditions of a collection's own queries may call the node.
     let slot: Int? = site.line == 0 ? nil : host.gate.beginReading(HostThread.current)
@@ -83,8 +83,8 @@ final class NodeReads: ReadHost {
   nonisolated(nonsending) func finish(_ call: inout ReadCall, on node: Node, _ body: (borrowing Reader) throws -> Void)
     async throws
   {
-    let place: CallPlace? = context.place(of: call.target, thread: thread)
-    let began: Int = place == nil ? 0 : CallPlace.now &- call.nanoseconds
+    let place: CallSiteHandle? = context.place(of: call.target, thread: thread)
+    let began: Int = place == nil ? 0 : CallSiteHandle.now &- call.nanoseconds
     defer {
       // A read that has failed before its first run is a call, too.
       if call.nanoseconds == 0 { place?.add(1, to: .calls) }
@@ -113,7 +113,7 @@ final class NodeReads: ReadHost {
           try call.failed(error)
         }
       case .askPrimary:
-        do { call.take(try await LeaderSight(askingFrom: node, within: .milliseconds(timeLeft(of: call)))) } catch {
+        do { call.take(try await LeaderPosition(askingFrom: node, within: .milliseconds(timeLeft(of: call)))) } catch {
           try call.failed(error)
         }
       }

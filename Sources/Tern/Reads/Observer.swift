@@ -33,7 +33,7 @@ final class Observer: @unchecked Sendable {
   }
 
   private let target: ReadTarget
-  let watch: FootprintWatch = FootprintWatch()
+  let watch: FootprintListener = FootprintListener()
   /// The node that has the watch.
   private var reads: (any ReadHost)?
   /// The changes that were taken from the watch have not led to a delivery.
@@ -68,7 +68,7 @@ final class Observer: @unchecked Sendable {
 
   /// Returns when `body` has a new result that no failover can undo; false if the node has stopped.
   nonisolated(nonsending) func next(on host: any RecordHost, _ body: Body) async throws -> Bool {
-    guard host is NodeRecordHost, SlotTurns.isTaskInPool else { return try await nextHere(on: host, body) }
+    guard host is NodeRecordHost, SlotLocks.isTaskInPool else { return try await nextHere(on: host, body) }
     return try await withTaskExecutorPreference(share) { try await nextHere(on: host, body) }
   }
 

@@ -30,7 +30,7 @@ package struct ReadCall {
     case askForSnapshot
     /// Pass the outcome to `take`.
     case relay(ProgramCall.Request)
-    /// Pass a new `LeaderSight` to `take`.
+    /// Pass a new `LeaderPosition` to `take`.
     case askPrimary
     /// Until the signal or the deadline.
     case wait(WakeSignal)
@@ -56,7 +56,7 @@ package struct ReadCall {
     case resuming
     /// The node may lack writes that were acknowledged before the read.
     case catchingUp
-    case reaching(LeaderSight)
+    case reaching(LeaderPosition)
     case caughtUp
     case running(ReadBasis)
     case confirming
@@ -267,7 +267,7 @@ package struct ReadCall {
     if case .failure(let failure) = outcome { restart(because: failure.reason) }
   }
 
-  package mutating func take(_ sight: LeaderSight) {
+  package mutating func take(_ sight: LeaderPosition) {
     context.leaderSight.withLock { known in if known?.askedAt ?? .min <= sight.askedAt { known = sight } }
     guard case .confirming = phase, let position: HistoryPosition = doubts?.position else {
       phase = .reaching(sight)
@@ -337,7 +337,7 @@ package struct ReadCall {
     } else if core.relay?.carriesProgram == true {
       phase = .caughtUp
       pending = .relay(.catchUp(behind: age))
-    } else if let sight: LeaderSight = context.leaderSight.withLock({ $0 }), core.steadyTime - sight.askedAt < age {
+    } else if let sight: LeaderPosition = context.leaderSight.withLock({ $0 }), core.steadyTime - sight.askedAt < age {
       phase = .reaching(sight)
     } else {
       pending = .askPrimary
@@ -345,7 +345,7 @@ package struct ReadCall {
   }
 
   /// The target stays the same, or the node would never catch up with a busy leader.
-  private mutating func reach(_ sight: LeaderSight, _ core: NodeCore) {
+  private mutating func reach(_ sight: LeaderPosition, _ core: NodeCore) {
     if core.includes(sight.position) {
       phase = .caughtUp
       return

@@ -36,11 +36,11 @@ package final class ReadContext: Sendable {
   /// nil in a simulation.
   let profile: CallProfile?
   /// The table of `profile`, without a reference to count.
-  let places: PlaceTable?
-  let leaderSight: Mutex<LeaderSight?> = Mutex(nil)
+  let places: CallSiteTable?
+  let leaderSight: Mutex<LeaderPosition?> = Mutex(nil)
   let clock: @Sendable () -> Int64
   /// Used under the node's lock.
-  nonisolated(unsafe) let watches: FootprintWatches = FootprintWatches()
+  nonisolated(unsafe) let watches: FootprintListeners = FootprintListeners()
   /// The position whose commit an observer has asked about last. Used under the node's lock.
   nonisolated(unsafe) var inquired: HistoryPosition?
   let sharedQueries: SharedQueries = SharedQueries()
@@ -70,9 +70,9 @@ package final class ReadContext: Sendable {
     trace.begin(
       RecordSnapshot(snapshot, on: board, now: host.wallTime &+ needs.clockMargin, isLocal: true), target, needs,
       on: host)
-    let place: CallPlace? = place(of: target, thread: thread)
+    let place: CallSiteHandle? = place(of: target, thread: thread)
     trace.place = place
-    let began: Int = place == nil ? 0 : CallPlace.now
+    let began: Int = place == nil ? 0 : CallSiteHandle.now
     var thrown: (any Error)?
     do {
       try host.runClosure(for: target) { checked in
@@ -89,7 +89,7 @@ package final class ReadContext: Sendable {
       views.giveBack(trace.viewer.table)
     }
     if let place {
-      report.nanoseconds = max(1, CallPlace.now &- began)
+      report.nanoseconds = max(1, CallSiteHandle.now &- began)
       place.add(1, to: needs.isRerun ? .reruns : .calls)
       place.noteRun(nanoseconds: report.nanoseconds)
     }
@@ -98,7 +98,7 @@ package final class ReadContext: Sendable {
 
   /// nil for a closure of Tern's own, whose caller has a `CallMeter`.
   @inline(__always)
-  func place(of target: ReadTarget, thread: UInt) -> CallPlace? {
+  func place(of target: ReadTarget, thread: UInt) -> CallSiteHandle? {
     target.site.line == 0 ? nil : places?.place(target.site, target.kind, thread: thread)
   }
 }

@@ -17,7 +17,7 @@ package protocol ReadHost: AnyObject, Sendable {
   var hasOpenOutcomes: Bool { get }
 
   /// Runs the program's closure, which must not call the node. `body` gets a watch if slots are checked.
-  func runClosure(for target: ReadTarget, _ body: (KeyWatch?) throws -> Void) throws
+  func runClosure(for target: ReadTarget, _ body: (KeyTracker?) throws -> Void) throws
   /// Runs `body` under the node's lock, and blocks until it has that. It also works within `runClosure`.
   func withNode<Value>(_ body: (NodeCore, _ now: Int64) throws -> Value) throws -> Value
   /// Runs `body` under the lock, now or later.

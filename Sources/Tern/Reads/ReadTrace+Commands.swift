@@ -17,9 +17,9 @@ extension ReadTrace {
     "ft.cursor|del": .node,
   ]
 
-  func execute(_ request: KeyspaceRequest, database: Int, _ watch: KeyWatch?) throws(TernError) -> Reply {
+  func execute(_ request: KeyspaceRequest, database: Int, _ watch: KeyTracker?) throws(TernError) -> Reply {
     try proceed(after: 8)
-    let watch: KeyWatch? = wantsKeys ? watch : nil
+    let watch: KeyTracker? = wantsKeys ? watch : nil
     do {
       let place: Place = place(of: request)
       if place == .configured, let reply: Reply = try runOnNodeIfUnchanged(request, database: database, watch) {
@@ -33,7 +33,7 @@ extension ReadTrace {
     }
   }
 
-  private func run(_ request: KeyspaceRequest, on engine: Engine, database: Int, watch: KeyWatch?) throws -> Reply {
+  private func run(_ request: KeyspaceRequest, on engine: Engine, database: Int, watch: KeyTracker?) throws -> Reply {
     try notingExpiredKeys(of: engine) {
       try request.run(engine, database: database, mayWrite: false, watch: watch, inClosure: true)
     }
@@ -55,9 +55,9 @@ extension ReadTrace {
   }
 
   /// Returns nil if the command has read a key that has changed since the snapshot. A change copies the entry.
-  private func runOnNodeIfUnchanged(_ request: KeyspaceRequest, database: Int, _ watch: KeyWatch?) throws -> Reply? {
+  private func runOnNodeIfUnchanged(_ request: KeyspaceRequest, database: Int, _ watch: KeyTracker?) throws -> Reply? {
     let data: TernEngine.Snapshot = try Node.result(snapshot).published.data
-    let used = KeyWatch(.slotCheck)
+    let used = KeyTracker(.slotCheck)
     let outcome: Result<Reply, any Error>? = try Node.result(host).withNode { core, now in
       try core.transact(writes: false, isUndoable: false, now: now) { engine in
         let outcome = Result<Reply, any Error> { try run(request, on: engine, database: database, watch: used) }

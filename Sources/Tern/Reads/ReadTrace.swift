@@ -16,16 +16,16 @@ final class ReadTrace: @unchecked Sendable {
   let notes: QueryNotes = QueryNotes()
   /// It owns the idle traces, and outlives each run.
   unowned(unsafe) let context: ReadContext
-  private let ownWatch: KeyWatch = KeyWatch()
+  private let ownWatch: KeyTracker = KeyTracker()
   // These are nil between runs.
   @exclusivity(unchecked) private(set) var snapshot: RecordSnapshot?
   @exclusivity(unchecked) private(set) var host: (any ReadHost)?
-  @exclusivity(unchecked) private var watch: KeyWatch?
+  @exclusivity(unchecked) private var watch: KeyTracker?
   @exclusivity(unchecked) private var footprint: ReadFootprint?
   /// The first keys, if eviction or keyspace events must hear of them.
   @exclusivity(unchecked) private var names: [[UInt8]]?
   /// Is charged for the records that the run reads.
-  @exclusivity(unchecked) var place: CallPlace?
+  @exclusivity(unchecked) var place: CallSiteHandle?
   /// A second engine, with the node's settings and scripts.
   @exclusivity(unchecked) var configured: Engine?
   @exclusivity(unchecked) private var target: ReadTarget = ReadTarget()
@@ -65,8 +65,8 @@ final class ReadTrace: @unchecked Sendable {
   /// Returns the watch for the closure's reader.
   ///
   /// - Parameter checked: that of a slot check
-  func attach(_ checked: KeyWatch?) -> KeyWatch {
-    let used: KeyWatch = checked ?? ownWatch
+  func attach(_ checked: KeyTracker?) -> KeyTracker {
+    let used: KeyTracker = checked ?? ownWatch
     used.trace = self
     used.isExempt = false
     if needs.footprint {

@@ -128,7 +128,7 @@ extension RedisClusterKeyspace {
     let (bytes, count) = batch.encoded(diskMilliseconds: 0)
     let server = Mutex<ServerAddress?>(nil)
     let call: FirstOutcome<Result<[RESPValue], LeaderLinkFailure>> = FirstOutcome()
-    TurnHolder.current?.stayActive(until: call)
+    SlotLockHolder.current?.stayActive(until: call)
     let outcome = await withTaskCancellationHandler {
       await withCheckedContinuation { continuation in
         call.resume(continuation)

@@ -40,13 +40,13 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
   let table: CommandTable
   let runner: ClosureRunner
   package var types: TypeRegistry { runner.types }
-  let turns = SlotTurns()
+  let turns = SlotLocks()
   let cursors: RedisClusterCursors = RedisClusterCursors()
   let guesses: Guesses = Guesses()
   let collections: Mutex<[ObjectIdentifier: ClusterRecords.Facts]> = Mutex([:])
   /// The types whose references apply when a record is removed.
   private let referring: Mutex<[any NamedSchema]> = Mutex([])
-  let eviction: EvictionWatch
+  let eviction: EvictionPolicyCache
   /// The servers' time minus `uptime`, in milliseconds; `.min` until one has told it.
   let clockOffset: Atomic<Int64> = Atomic(.min)
   private let state: Mutex<(generator: SplitMix64, isClosed: Bool)>
@@ -109,7 +109,7 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
     runner = ClosureRunner(
       coder: coder, modules: modules, types: types ?? TypeRegistry(log: warn ?? { ProgramLog.warn($0, to: nil) }))
     state = Mutex((SplitMix64(seed: seed), false))
-    eviction = EvictionWatch(warn: warn)
+    eviction = EvictionPolicyCache(warn: warn)
     isRedisCluster = try await Self.firstMap(of: client, within: limit).isRedisCluster
     _ = await eviction.policy(of: self)
   }
@@ -170,7 +170,7 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
   private static func pause(for duration: Duration, or signal: FirstOutcome<Void>, _ client: ServerClient) async throws
   {
     if duration > .zero {
-      TurnHolder.current?.stayActive(until: signal)
+      SlotLockHolder.current?.stayActive(until: signal)
       client.schedule(inMilliseconds: (duration.wholeNanoseconds + 999_999) / 1_000_000) { signal.finish(()) }
       await withTaskCancellationHandler {
         await withCheckedContinuation { signal.resume($0) }
@@ -188,7 +188,7 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
 
   private static func refresh(_ client: ServerClient) async -> Result<SlotMap, ServerFailure> {
     let map: FirstOutcome<Result<SlotMap, ServerFailure>> = FirstOutcome()
-    TurnHolder.current?.stayActive(until: map)
+    SlotLockHolder.current?.stayActive(until: map)
     client.refresh { map.finish($0) }
     return await withCheckedContinuation { map.resume($0) }
   }

@@ -40,13 +40,13 @@ extension SlotCheck {
   ///
   /// - Parameter site: where they are in the program
   package func run<Value>(
-    at site: @autoclosure () -> String, warn: (SlotViolation) -> Void, _ body: (KeyWatch?) throws -> Value
+    at site: @autoclosure () -> String, warn: (SlotViolation) -> Void, _ body: (KeyTracker?) throws -> Value
   ) throws
     -> Value
   {
     guard self != .off else { return try body(nil) }
     let site: String = site()
-    let watch = KeyWatch(.slotCheck)
+    let watch = KeyTracker(.slotCheck)
     let value = try withExtendedLifetime(watch) { try body(watch) }
     if let obstacle: String = watch.obstacle?.reason {
       // A collection's own calls have no place in the program.
@@ -98,7 +98,7 @@ extension Node {
   }
 }
 
-extension ClosureWatch {
+extension SlowCallLog {
   /// Someone wants to know the keys of closures.
   @inline(__always)
   var watchesKeys: Bool { slotCheck != .off || obstacles.isOn }
@@ -106,7 +106,7 @@ extension ClosureWatch {
   /// For a closure on this node's own data, which fails after a switch whatever its keys are. Most programs do not
   /// check, and should not pay for it.
   @inline(__always)
-  func checkingOwnData<Value>(_ call: StaticString, _ site: CallSite, _ body: (KeyWatch?) throws -> Value) throws
+  func checkingOwnData<Value>(_ call: StaticString, _ site: CallSite, _ body: (KeyTracker?) throws -> Value) throws
     -> Value
   {
     if obstacles.isOn { obstacles.noteOwnData(call, at: site) }
@@ -115,7 +115,8 @@ extension ClosureWatch {
 
   /// For work that goes to the target after a switch.
   @inline(__always)
-  func checkingSlots<Value>(of origin: @autoclosure () -> SlotCheck.Origin, _ body: (KeyWatch?) throws -> Value) throws
+  func checkingSlots<Value>(of origin: @autoclosure () -> SlotCheck.Origin, _ body: (KeyTracker?) throws -> Value)
+    throws
     -> Value
   {
     watchesKeys ? try watching(origin(), notes: obstacles.isOn, body) : try body(nil)
@@ -123,10 +124,10 @@ extension ClosureWatch {
 
   /// - Parameter notes: whether the findings are obstacles of a switch. They also count if `body` throws.
   @inline(never)
-  func watching<Value>(_ origin: SlotCheck.Origin, notes: Bool, _ body: (KeyWatch?) throws -> Value) throws -> Value {
+  func watching<Value>(_ origin: SlotCheck.Origin, notes: Bool, _ body: (KeyTracker?) throws -> Value) throws -> Value {
     try slotCheck.run(at: "\(origin)", warn: { tell($0) }) { checked in
       guard notes else { return try body(checked) }
-      let watch: KeyWatch = checked ?? KeyWatch(.slotCheck)
+      let watch: KeyTracker = checked ?? KeyTracker(.slotCheck)
       defer { obstacles.note(watch, of: origin) }
       return try body(watch)
     }

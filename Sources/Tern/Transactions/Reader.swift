@@ -19,7 +19,7 @@ public struct Reader: ~Copyable {
 
   /// - Parameter watch: hears of the keys. The caller keeps it until the reader is gone.
   /// - Throws: ``TernError/Code/noSuchDatabase``.
-  package init(_ engine: Engine, _ index: Int, coder: any ValueCoder, watch: KeyWatch? = nil) throws(TernError) {
+  package init(_ engine: Engine, _ index: Int, coder: any ValueCoder, watch: KeyTracker? = nil) throws(TernError) {
     guard index >= 0, index < engine.databaseCount else {
       throw TernError(.noSuchDatabase, "there is no database \(index); the node has \(engine.databaseCount)")
     }

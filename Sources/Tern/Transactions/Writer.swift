@@ -22,7 +22,7 @@ public struct Writer: ~Copyable {
 
   /// - Parameter watch: hears of the keys. The caller keeps it until the writer is gone.
   /// - Throws: ``TernError/Code/noSuchDatabase``.
-  package init(_ engine: Engine, _ index: Int, coder: any ValueCoder, watch: KeyWatch? = nil) throws(TernError) {
+  package init(_ engine: Engine, _ index: Int, coder: any ValueCoder, watch: KeyTracker? = nil) throws(TernError) {
     reader = try Reader(engine, index, coder: coder, watch: watch)
   }
 

@@ -33,7 +33,7 @@ public struct JobWorker<Work: Job>: Service {
   }
 
   /// - Parameter place: nil for a queue that is not partitioned
-  func run(_ place: LanePlace?, _ bell: Bell, _ order: StopOrder) async {
+  func run(_ place: WorkerLane?, _ bell: Bell, _ order: StopOrder) async {
     let run = WorkerRun(self, place, bell)
     let (ended, end): (AsyncStream<Void>, AsyncStream<Void>.Continuation) = AsyncStream.makeStream()
     // In tasks of their own, which can still return the jobs after this one is cancelled.
@@ -64,7 +64,9 @@ public struct JobWorker<Work: Job>: Service {
   /// Calls the handler.
   ///
   /// - Parameter interruption: why the task was cancelled
-  func attempt(_ payload: Bytes, _ ticket: JobTicket, _ log: WorkerLog, interruption: () -> AttemptWatch.Interruption?)
+  func attempt(
+    _ payload: Bytes, _ ticket: JobTicket, _ log: WorkerLog, interruption: () -> AttemptSupervisor.Interruption?
+  )
     async -> JobResult
   {
     let services: Services = queue.services
@@ -80,7 +82,7 @@ public struct JobWorker<Work: Job>: Service {
     let began: Duration = services.clock.uptime
     var failure: (any Error)?
     do { try await handler(work, JobContext(ticket: ticket, services: services)) } catch { failure = error }
-    let reason: AttemptWatch.Interruption? = interruption()
+    let reason: AttemptSupervisor.Interruption? = interruption()
     if reason == .cancelled { return JobResult(ticket, .returned) }
     // A cancelled handler may return with its work unfinished.
     if reason == .timeLimit, let timeLimit {

@@ -6,7 +6,7 @@ struct LaneSurvey<Work: Job> {
   private let worker: JobWorker<Work>
   private let lanes: [JobKeys]
   private let board: LaneBoard
-  private var leases: [LeaseWatch]
+  private var leases: [LeaseTimer]
   private var changes: LaneChanges = LaneChanges()
   private var caution: CrashCaution = CrashCaution()
   /// Those of all lanes, in the latest round.
@@ -22,7 +22,7 @@ struct LaneSurvey<Work: Job> {
     self.worker = worker
     lanes = Lanes.all(of: worker.queue.name).map(JobKeys.init)
     board = LaneBoard(lanes: lanes.count, room: worker.settings.room)
-    leases = lanes.map { _ in LeaseWatch() }
+    leases = lanes.map { _ in LeaseTimer() }
   }
 
   mutating func run(until order: StopOrder) async {
@@ -30,7 +30,7 @@ struct LaneSurvey<Work: Job> {
       while !Task.isCancelled, !order.isGiven {
         let isRound: Bool = services.clock.uptime >= nextRound
         if isRound { nextRound = services.clock.uptime + min(.seconds(1), worker.settings.lease / 5) }
-        guard let sights: [LaneSight] = try? await look(isRound) else {
+        guard let sights: [LaneStatus] = try? await look(isRound) else {
           try? await services.clock.sleep(for: .milliseconds(50))
           continue
         }
@@ -39,7 +39,7 @@ struct LaneSurvey<Work: Job> {
           guard let bell: Bell = board.note(hasJobs: sight.hasJobs && !isHeld, abandoned: abandoned, in: sight.lane)
           else { continue }
           group.addTask { [worker = worker.inLane(lanes[sight.lane].queue), board] in
-            await worker.run(LanePlace(board: board, lane: sight.lane), bell, order)
+            await worker.run(WorkerLane(board: board, lane: sight.lane), bell, order)
             board.ended(sight.lane)
           }
         }
@@ -47,7 +47,7 @@ struct LaneSurvey<Work: Job> {
     }
   }
 
-  private mutating func abandoned(in sight: LaneSight) -> [OtherWorker] {
+  private mutating func abandoned(in sight: LaneStatus) -> [OtherWorker] {
     let now: Duration = services.clock.uptime
     leases[sight.lane].forget(allBut: Set(sight.workers.map(\.name)))
     return sight.workers.filter {
@@ -55,8 +55,8 @@ struct LaneSurvey<Work: Job> {
     }
   }
 
-  private mutating func look(_ isRound: Bool) async throws -> [LaneSight] {
-    let sights: [LaneSight] = try await services.store.withCurrent { [lanes] in
+  private mutating func look(_ isRound: Bool) async throws -> [LaneStatus] {
+    let sights: [LaneStatus] = try await services.store.withCurrent { [lanes] in
       try await $0.survey(lanes, isRound: isRound, changes: &changes)
     }
     if isRound { workers = sights.flatMap(\.workers) }
@@ -79,7 +79,7 @@ struct LaneSurvey<Work: Job> {
 }
 
 /// The lane of a worker's run.
-struct LanePlace: Sendable {
+struct WorkerLane: Sendable {
   let board: LaneBoard
   let lane: Int
 }

@@ -22,14 +22,14 @@ struct QueueLookout {
     probe = PoolProbe(services.clock)
   }
 
-  mutating func look() async -> QueueSight {
+  mutating func look() async -> QueueStatus {
     let now: Duration = services.clock.uptime
     if now >= nextCheck ?? now {
       nextCheck = now + .milliseconds(50)
       expendability = await services.expendability()
       isPoolStuck = probe.isStuck
     }
-    guard let bell else { return QueueSight() }
+    guard let bell else { return QueueStatus() }
     do {
       return try await services.store.withCurrent { store in
         if changes == nil { changes = try await store.watch(keys.watched) { _ in bell.ring() } }
@@ -38,7 +38,7 @@ struct QueueLookout {
       }
     } catch {
       interval = .milliseconds(50)
-      return QueueSight()
+      return QueueStatus()
     }
   }
 }

@@ -79,7 +79,7 @@ package struct SyncJobs: RunsWhenMemoryIsFull {
   package var retries = JobRetries()
   /// Whether the worker is stopping.
   package var leaves = false
-  /// Whether the worker has the `SuspectTurn`. nil from the worker of an older release, and for its leader, which
+  /// Whether the worker has the `SuspectPermit`. nil from the worker of an older release, and for its leader, which
   /// refuses the argument.
   package var takesSuspect: Bool?
 

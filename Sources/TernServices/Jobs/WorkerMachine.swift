@@ -10,14 +10,14 @@ package struct WorkerMachine: Sendable {
     /// How many may run in the whole cluster.
     package var limit: Int?
     package var retries = JobRetries()
-    /// See `LeaseWatch`.
+    /// See `LeaseTimer`.
     package var expiryFactor = 1.25
     package init(queue: Bytes) { self.queue = queue }
   }
 
   /// What is known about the other workers of the queue.
   private struct Others {
-    var leases: LeaseWatch
+    var leases: LeaseTimer
     /// When the latest answered request for their states was sent. A busy worker must also watch them.
     var looked: Duration?
     var abandoned: [OtherWorker] = []
@@ -41,7 +41,7 @@ package struct WorkerMachine: Sendable {
   private var isLeaderOlder: Bool = false
   /// The cancelled jobs that this instance's data showed last.
   private var cancelled: [Int] = []
-  package var turn: SuspectTurn = SuspectTurn()
+  package var turn: SuspectPermit = SuspectPermit()
   /// The worker takes no further jobs.
   package var isEnding = false
   /// The queue knows that this worker has ended.
@@ -50,7 +50,7 @@ package struct WorkerMachine: Sendable {
   package init(_ settings: Settings, worker: Bytes) {
     self.settings = settings
     self.worker = worker
-    others = Others(leases: LeaseWatch(expiryFactor: settings.expiryFactor))
+    others = Others(leases: LeaseTimer(expiryFactor: settings.expiryFactor))
   }
 
   /// Whether the leader has yet to learn how some jobs have ended.
@@ -79,7 +79,7 @@ package struct WorkerMachine: Sendable {
     return min(nextReportTime.map { $0 - now } ?? .zero, others.caution.holdsJobs ? .milliseconds(100) : interval)
   }
 
-  package mutating func observe(_ sight: QueueSight, _ expendability: Expendability) {
+  package mutating func observe(_ sight: QueueStatus, _ expendability: Expendability) {
     others.caution.observe(expendability, busy: sight.busy.filter { $0.name != worker })
     // The sight may not be committed, so the leader has to confirm it.
     if sight.cancelled != cancelled, sight.cancelled.contains(where: { running[$0] != nil }) { others.looked = nil }

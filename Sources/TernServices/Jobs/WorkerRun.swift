@@ -1,12 +1,12 @@
 internal import Synchronization
 internal import Tern
 
-/// One run of a worker: it drives a `WorkerMachine` and an `AttemptWatch` on Tern's own threads. Only the handlers use
-/// the program's pool.
+/// One run of a worker: it drives a `WorkerMachine` and an `AttemptSupervisor` on Tern's own threads. Only the handlers
+/// use the program's pool.
 final class WorkerRun<Work: Job>: Sendable {
   private struct State {
     var machine: WorkerMachine
-    var attempts: AttemptWatch
+    var attempts: AttemptSupervisor
     var tasks: [Int: Task<Void, Never>] = [:]
     /// When jobs that are still running are cancelled.
     var end: Duration?
@@ -15,7 +15,9 @@ final class WorkerRun<Work: Job>: Sendable {
 
     /// Returns the number of tasks.
     @discardableResult
-    mutating func interrupt(_ ids: [Int]? = nil, because reason: AttemptWatch.Interruption, at now: Duration) -> Int {
+    mutating func interrupt(_ ids: [Int]? = nil, because reason: AttemptSupervisor.Interruption, at now: Duration)
+      -> Int
+    {
       let interrupted: [Int] = attempts.interrupt(ids, because: reason, at: now)
       for task in interrupted.compactMap({ tasks[$0] }) { OwnThreads.cancel(task) }
       return interrupted.count
@@ -31,7 +33,7 @@ final class WorkerRun<Work: Job>: Sendable {
 
   private let worker: JobWorker<Work>
   private let state: Mutex<State>
-  private let place: LanePlace?
+  private let place: WorkerLane?
   private let bell: Bell
   /// Wakes the task that holds the lock of suspects.
   private let turnBell: Bell = Bell()
@@ -40,13 +42,13 @@ final class WorkerRun<Work: Job>: Sendable {
   private var services: Services { worker.queue.services }
   private var now: Duration { services.clock.uptime }
 
-  init(_ worker: JobWorker<Work>, _ place: LanePlace?, _ bell: Bell) {
+  init(_ worker: JobWorker<Work>, _ place: WorkerLane?, _ bell: Bell) {
     self.place = place
     self.bell = bell
     self.worker = worker
     log = WorkerLog(worker.queue.services, queue: worker.queue.name)
     pool = PoolProbe(worker.queue.services.clock)
-    let attempts = AttemptWatch(lease: worker.settings.lease, timeLimit: worker.timeLimit)
+    let attempts = AttemptSupervisor(lease: worker.settings.lease, timeLimit: worker.timeLimit)
     state = Mutex(State(machine: WorkerMachine(worker.settings, worker: Names.unique()), attempts: attempts))
   }
 
@@ -81,7 +83,7 @@ final class WorkerRun<Work: Job>: Sendable {
     var busyAt: Duration = now
     while !Task.isCancelled {
       if state.withLock({ $0.machine.hasLeft && $0.attempts.isEmpty && $0.machine.turn.isIdle }) { return }
-      var sight: QueueSight = await lookout.look()
+      var sight: QueueStatus = await lookout.look()
       giveUp { $0.machine.isLost(at: now) }
       let room: Int = if let place { turn(in: place, busyAt: &busyAt) } else { sight.isPaused ? 0 : .max }
       // A lane is told of its jobs.
@@ -104,7 +106,7 @@ final class WorkerRun<Work: Job>: Sendable {
   }
 
   /// How many jobs this run may take from its lane. It leaves one that has been empty for a second.
-  private func turn(in place: LanePlace, busyAt: inout Duration) -> Int {
+  private func turn(in place: WorkerLane, busyAt: inout Duration) -> Int {
     let machine: WorkerMachine = state.withLock { $0.machine }
     let running: Int = machine.running.count
     if machine.isEnding { place.board.leaves(place.lane) }
@@ -119,7 +121,7 @@ final class WorkerRun<Work: Job>: Sendable {
   }
 
   /// Returns nil if no request is needed.
-  private func exchange(_ sight: QueueSight, _ expendability: Expendability, roomMax: Int) async -> Exchange? {
+  private func exchange(_ sight: QueueStatus, _ expendability: Expendability, roomMax: Int) async -> Exchange? {
     let sentAt: Duration = now
     let (request, limit): (SyncJobs?, Duration) = state.withLock { state in
       state.machine.observe(sight, expendability)
@@ -176,7 +178,7 @@ final class WorkerRun<Work: Job>: Sendable {
   /// Holds the lock of suspects for as long as the machine needs it.
   private func holdTurn() async {
     do {
-      try await services.withLock(SuspectTurn.lock, lease: worker.settings.lease, waiting: .zero) { _ in
+      try await services.withLock(SuspectPermit.lock, lease: worker.settings.lease, waiting: .zero) { _ in
         let expendability: Expendability = await services.expendability()
         state.withLock { $0.machine.turn.lockTaken(expendability, at: now) }
         bell.ring()
@@ -236,7 +238,7 @@ final class WorkerRun<Work: Job>: Sendable {
   /// Enforces the lease and the time limits. The loop cannot, since it may be waiting for the node or the leader.
   private func supervise() {
     giveUp { $0.machine.isLost(at: now) }
-    let orders: [AttemptWatch.Order] = state.withLock { state in
+    let orders: [AttemptSupervisor.Order] = state.withLock { state in
       defer { scheduleSupervision(&state) }
       return state.attempts.review(at: now, poolDelay: state.attempts.hasInterruptions ? pool.delay : .zero)
     }

@@ -60,12 +60,12 @@ extension Services {
     guard await expendability() != .needed else { return nil }
     let held: HeldLock
     do {
-      held = try await take(SuspectTurn.lock, .seconds(10), .zero)
+      held = try await take(SuspectPermit.lock, .seconds(10), .zero)
     } catch let error as TernError where error.code == .locked {
-      guard let turn: LockRecord = try await holder(of: SuspectTurn.lock) else { throw error }
+      guard let turn: LockRecord = try await holder(of: SuspectPermit.lock) else { throw error }
       let interval: Duration = Duration.milliseconds(turn.lease).clampedAsLease / HeldLock.renewalsPerLease
       guard Double(turn.beat) >= Suspicion.trial * 2 / interval else { throw error }
-      held = try await take(SuspectTurn.secondLock, .seconds(10), .zero)
+      held = try await take(SuspectPermit.secondLock, .seconds(10), .zero)
     }
     if await expendability() != .needed { return held }
     await held.release()

@@ -41,8 +41,8 @@ struct ClusterServiceStore: ServiceStore {
     return (state.entry, Int64(state.now))
   }
 
-  nonisolated(nonsending) func sight(of keys: JobKeys, withWorkers: Bool) async throws -> QueueSight {
-    QueueSight(hasJobs: try await hasDueJobs(keys, within: .seconds(1)))
+  nonisolated(nonsending) func sight(of keys: JobKeys, withWorkers: Bool) async throws -> QueueStatus {
+    QueueStatus(hasJobs: try await hasDueJobs(keys, within: .seconds(1)))
   }
 
   nonisolated(nonsending) func watch(_ keys: [Bytes], changed: @escaping @Sendable (Int) -> Void) async throws
@@ -57,7 +57,7 @@ struct ClusterServiceStore: ServiceStore {
 
   /// The servers report the lanes that get jobs.
   nonisolated(nonsending) func survey(_ lanes: [JobKeys], isRound: Bool, changes: inout LaneChanges) async throws
-    -> [LaneSight]
+    -> [LaneStatus]
   {
     if changes.topics?.cluster !== cluster {
       changes.topics = TopicChanges(lanes.map { .key($0.priorities.array) }, on: cluster)
@@ -65,12 +65,12 @@ struct ClusterServiceStore: ServiceStore {
     let changed: Set<Int> = try await changes.topics?.next(within: isRound ? .zero : .milliseconds(100)) ?? []
     // A shard that is down must not hide the jobs of the others.
     let limit: Duration = .milliseconds(250)
-    return try await (isRound ? Array(lanes.indices) : changed.sorted()).concurrentMap { lane -> LaneSight? in
+    return try await (isRound ? Array(lanes.indices) : changed.sorted()).concurrentMap { lane -> LaneStatus? in
       guard isRound else {
-        return try? await LaneSight(lane: lane, hasJobs: hasWaitingJobs(lanes[lane], within: limit))
+        return try? await LaneStatus(lane: lane, hasJobs: hasWaitingJobs(lanes[lane], within: limit))
       }
       async let workers: [Bytes: Bytes] = cluster.run(.hgetall(lanes[lane].workers), within: limit)
-      return try? await LaneSight(lane: lane, hasJobs: hasDueJobs(lanes[lane], within: limit), workers: workers)
+      return try? await LaneStatus(lane: lane, hasJobs: hasDueJobs(lanes[lane], within: limit), workers: workers)
     }.compactMap { $0 }
   }
 

@@ -47,8 +47,8 @@ struct NodeServiceStore: ServiceStore {
     }
   }
 
-  nonisolated(nonsending) func sight(of keys: JobKeys, withWorkers: Bool) async throws -> QueueSight {
-    try await read { try QueueSight(keys, withWorkers: withWorkers, in: $0) }
+  nonisolated(nonsending) func sight(of keys: JobKeys, withWorkers: Bool) async throws -> QueueStatus {
+    try await read { try QueueStatus(keys, withWorkers: withWorkers, in: $0) }
   }
 
   nonisolated(nonsending) func watch(_ keys: [Bytes], changed: @escaping @Sendable (Int) -> Void) async throws
@@ -64,17 +64,17 @@ struct NodeServiceStore: ServiceStore {
   }
 
   nonisolated(nonsending) func survey(_ lanes: [JobKeys], isRound: Bool, changes: inout LaneChanges) async throws
-    -> [LaneSight]
+    -> [LaneStatus]
   {
     changes.topics = nil
     // One read for each lane, as a simulation's `slotCheck` demands.
-    var sights: [LaneSight] = []
+    var sights: [LaneStatus] = []
     for lane in isRound ? Array(lanes.indices) : try await changes.next(of: lanes, in: self) {
-      let (sight, workers): (QueueSight, [Bytes: Bytes]) = try await read { db in
-        (try QueueSight(lanes[lane], withWorkers: false, in: db), isRound ? try db.hgetall(lanes[lane].workers) : [:])
+      let (sight, workers): (QueueStatus, [Bytes: Bytes]) = try await read { db in
+        (try QueueStatus(lanes[lane], withWorkers: false, in: db), isRound ? try db.hgetall(lanes[lane].workers) : [:])
       }
       changes.dueTimes[lane] = sight.dueIn.map { clock.uptime + $0 }
-      sights.append(LaneSight(lane: lane, hasJobs: sight.hasJobs, workers: workers))
+      sights.append(LaneStatus(lane: lane, hasJobs: sight.hasJobs, workers: workers))
     }
     return sights
   }

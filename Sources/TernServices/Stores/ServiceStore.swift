@@ -23,7 +23,7 @@ protocol ServiceStore: LockStore {
     CacheEntry?, Int64
   )
   nonisolated(nonsending) func use(_ session: UseSession) async throws -> Bytes?
-  nonisolated(nonsending) func sight(of keys: JobKeys, withWorkers: Bool) async throws -> QueueSight
+  nonisolated(nonsending) func sight(of keys: JobKeys, withWorkers: Bool) async throws -> QueueStatus
   /// Returns nil if the keys must be polled.
   nonisolated(nonsending) func watch(_ keys: [Bytes], changed: @escaping @Sendable (Int) -> Void) async throws
     -> KeyChanges?
@@ -34,11 +34,11 @@ protocol ServiceStore: LockStore {
   ///     jobs.
   ///   - changes: the caller keeps it between calls
   nonisolated(nonsending) func survey(_ lanes: [JobKeys], isRound: Bool, changes: inout LaneChanges) async throws
-    -> [LaneSight]
+    -> [LaneStatus]
 }
 
 /// The state of one lane of a partitioned queue.
-struct LaneSight: Sendable {
+struct LaneStatus: Sendable {
   let lane: Int
   let hasJobs: Bool
   let workers: [OtherWorker]

@@ -166,7 +166,7 @@ extension Writer {
   @Test func `a watched key of an optimistic transaction is never taken from a chain`() throws {
     var pending = PendingWrites()
     pending.replace("k", with: "1")
-    let watch = KeyWatch()
+    let watch = KeyTracker()
     try watch.require("k" as Bytes)
     #expect(pending.admits(ClosureReads(watch, Footprint())))
     watch.dependencies = ["k"]

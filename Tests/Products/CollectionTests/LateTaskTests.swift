@@ -38,7 +38,7 @@ private final class Bench {
     let entry = CommitEntry(.effects(value.array))
     entry.writes = PendingWrites()
     entry.writes?.replace("k", with: value)
-    call.reads = ClosureReads(KeyWatch(), Footprint())
+    call.reads = ClosureReads(KeyTracker(), Footprint())
     call.chains = true
     queue.submit(.send(entry), of: call)
     return true
@@ -129,7 +129,7 @@ private final class Bench {
     bench.pass(200)
     #expect(calls.allSatisfy { $0.isWoken } && calls.allSatisfy { bench.run($0) })
     let groups = (0..<11).map { _ in bench.answer(.applied([])) }
-    #expect(Array(groups.joined()) == Array(1...600) && groups.allSatisfy { $0.count <= KeyLine.groupMax })
+    #expect(Array(groups.joined()) == Array(1...600) && groups.allSatisfy { $0.count <= ContendedKeyQueue.groupMax })
   }
 
   @Test func `entries that build on a conflict are not sent`() {

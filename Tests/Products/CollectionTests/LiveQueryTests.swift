@@ -34,7 +34,7 @@ import Testing
     let node: Node = try runningNode()
     defer { node.stop() }
     let tickets: RecordCollection<Ticket> = node.collection(Ticket.self)
-    let (all, watches) = (FootprintWatches(), (0..<200).map { _ in FootprintWatch() })
+    let (all, watches) = (FootprintListeners(), (0..<200).map { _ in FootprintListener() })
     node.host.withCore { $0.program.snapshots.changes.observer = all.note }
     try node.read { db in
       let view: IndexView = try tickets.schema.indexes(in: db)

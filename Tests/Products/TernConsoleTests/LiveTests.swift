@@ -73,13 +73,13 @@ import Testing
   }
 }
 
-@Suite struct RoleWatchTests {
-  private func state(_ primary: String?, isConnected: Bool = true) -> RoleWatch.State {
+@Suite struct RoleMonitorTests {
+  private func state(_ primary: String?, isConnected: Bool = true) -> RoleMonitor.State {
     .init(isReplica: primary != nil, isConnected: primary == nil || isConnected, primary: primary)
   }
 
   @Test func `a promoted replica reports how long there was no primary`() {
-    var watch = RoleWatch(own: "c:3")
+    var watch = RoleMonitor(own: "c:3")
     #expect(watch.look(state("a:1"), now: 0) == [])
     #expect(watch.look(state("a:1", isConnected: false), now: 100) == [.lostPrimary("a:1")])
     #expect(watch.look(state("a:1", isConnected: false), now: 200) == [])
@@ -87,7 +87,7 @@ import Testing
   }
 
   @Test func `so does one that follows the new primary, and a planned change takes no time`() {
-    var watch = RoleWatch(own: "c:3")
+    var watch = RoleMonitor(own: "c:3")
     _ = watch.look(state("a:1"), now: 0)
     _ = watch.look(state("a:1", isConnected: false), now: 100)
     #expect(watch.look(state("b:2", isConnected: false), now: 300) == [.follows("b:2")])
@@ -100,16 +100,16 @@ import Testing
   }
 
   @Test func `an interruption and the first primary are no failovers`() {
-    var watch = RoleWatch(own: "c:3")
+    var watch = RoleMonitor(own: "c:3")
     _ = watch.look(state("a:1", isConnected: false), now: 0)
     #expect(watch.look(state("a:1"), now: 100) == [.connected("a:1")])
     #expect(watch.look(state("a:1", isConnected: false), now: 200) == [.lostPrimary("a:1")])
     #expect(watch.look(state("a:1"), now: 300) == [.connected("a:1")])
-    var first = RoleWatch(own: "c:3")
+    var first = RoleMonitor(own: "c:3")
     _ = first.look(state("a:1", isConnected: false), now: 0)
     #expect(first.look(state(nil), now: 100) == [.leads])
     // A replica does not know its primary before its data are loaded.
-    var replica = RoleWatch(own: "c:3")
+    var replica = RoleMonitor(own: "c:3")
     _ = replica.look(state(nil), now: 0)
     _ = replica.look(state("a:1", isConnected: false), now: 100)
     #expect(replica.look(state("a:1"), now: 60_000) == [.connected("a:1")])

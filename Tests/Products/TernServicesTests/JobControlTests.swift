@@ -154,7 +154,7 @@ import VirtualClock
   }
 
   @Test func `a job that gets no thread goes back once, and its time limit has not begun`() {
-    var watch = AttemptWatch(lease: .seconds(15), timeLimit: .seconds(1))
+    var watch = AttemptSupervisor(lease: .seconds(15), timeLimit: .seconds(1))
     let ticket = JobTicket(queue: "q", id: 1, attempt: 1, worker: "ada")
     let first = watch.add(ticket, at: .zero)
     #expect(watch.review(at: .seconds(3)) == [.giveBack(ticket)])
@@ -167,7 +167,7 @@ import VirtualClock
 
   @Test(arguments: [(0, 16), (30, 45), (999, 121)])
   func `a cancelled job is not given up while it may be waiting for a thread`(busyUntil: Int, givenUpAt: Int) {
-    var watch = AttemptWatch(lease: .seconds(15), timeLimit: .seconds(1))
+    var watch = AttemptSupervisor(lease: .seconds(15), timeLimit: .seconds(1))
     let ticket = JobTicket(queue: "q", id: 1, attempt: 1, worker: "ada")
     let task = watch.add(ticket, at: .zero)
     _ = watch.start(task, at: .zero)

@@ -159,7 +159,7 @@ extension Services {
     let services = Services(node)
     _ = try await services.run(TakeLock(lock: "feed", owner: "dead", lease: 500))
     let runs = Shared(0)
-    try await services.withLock(SuspectTurn.lock) { _ in
+    try await services.withLock(SuspectPermit.lock) { _ in
       let task = Task { try await services.leading("feed") { _ in runs.change { $0 += 1 } }.run() }
       try await clock.sleep(for: .seconds(15))
       #expect(runs.value == 0)

@@ -47,7 +47,7 @@ import Testing
 
     /// Equivalent to `tern-server sentinel.conf --sentinel`, with the settings it read.
     @discardableResult
-    func start(_ choice: SentinelStatePlace = .auto, included: String = "") throws -> SentinelConfiguration {
+    func start(_ choice: SentinelStateLocation = .auto, included: String = "") throws -> SentinelConfiguration {
       var configuration = TernNode.Configuration()
       configuration.dir.path = directory
       configuration.port = 26379

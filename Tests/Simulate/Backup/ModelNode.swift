@@ -89,13 +89,13 @@ final class ModelNode: BackupNode {
 
   // MARK: BackupNode
 
-  func turn() -> BackupTurn? {
+  func turn() -> BackupLeadership? {
     guard isLeading else { return nil }
     if !record.hasMarks { mark() }
     var rules = world.rules
     rules.replaces = replaces
     let origin = BackupOrigin(replid: data.replid, cluster: epoch > 0 ? "c105c105c105c105" : "-")
-    var turn = BackupTurn(number: record.turn, origin: origin, logEnd: logEnd, now: now, rules: rules)
+    var turn = BackupLeadership(number: record.turn, origin: origin, logEnd: logEnd, now: now, rules: rules)
     (turn.epoch, turn.committed, turn.formerReplid) = (epoch, committed, former?.replid ?? "")
     turn.affordsSnapshot = affordsSnapshot
     turn.freeBytes = freeBytes

@@ -66,13 +66,13 @@ package final class ModelStore: ObjectStore, @unchecked Sendable {
   }
 
   /// Answers every request at once, until `body` has its result.
-  package func run<Value>(_ body: (BackupPlace, @escaping BackupCalls.Completion<Value>) -> Void) -> Result<
+  package func run<Value>(_ body: (KnownBackupStore, @escaping BackupCalls.Completion<Value>) -> Void) -> Result<
     Value, BackupError
   > {
     let calls = BackupCalls(steady: 0)
     defer { calls.close() }
     var result: Result<Value, BackupError>?
-    body(BackupPlace(calls)) { result = $0 }
+    body(KnownBackupStore(calls)) { result = $0 }
     while true {
       if let result { return result }
       let requests = calls.takeRequests()

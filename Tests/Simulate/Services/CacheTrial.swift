@@ -24,7 +24,7 @@ package struct CacheTrial {
     var trial = try Trial(seed)
     var (source, valid, turn) = (0, 0, 0)
     var computations: [Int: Computation] = [:]
-    var watches = (0..<3).map { _ in LeaseWatch() }
+    var watches = (0..<3).map { _ in LeaseTimer() }
     /// Computations that an instance takes over next time, since they make no progress.
     var abandoned: [Int: LeaseMark] = [:]
     var (stored, seen) = (0, 0)

@@ -20,7 +20,7 @@ package struct CrashTrial {
     let instance: Int
     let queue: Bytes
     var machine: WorkerMachine
-    var lockWatch: LeaseWatch = LeaseWatch()
+    var lockWatch: LeaseTimer = LeaseTimer()
     var tasks: [(job: JobDelivery, end: Duration)] = []
 
     init(instance: Int, queue: Bytes, at now: Duration) {
@@ -115,7 +115,7 @@ package struct CrashTrial {
 
     let keys = JobKeys(workers[i].queue)
     let instance: SimulatedInstance = trial.cluster.instances[workers[i].instance]
-    guard let sight = try? instance.read({ try QueueSight(keys, withWorkers: plant != .ignoresSilentWorkers, in: $0) })
+    guard let sight = try? instance.read({ try QueueStatus(keys, withWorkers: plant != .ignoresSilentWorkers, in: $0) })
     else { return }
     // The first crashes are over by then, so that this mistake shows with a suspect.
     let expendability: Expendability =
@@ -139,7 +139,7 @@ package struct CrashTrial {
   private mutating func tendTurn(_ i: Int, _ expendability: Expendability) {
     var worker: Worker = workers[i]
     defer { workers[i] = worker }
-    let lock: Bytes = plant == .locksEachQueue ? worker.queue : SuspectTurn.lock
+    let lock: Bytes = plant == .locksEachQueue ? worker.queue : SuspectPermit.lock
     if !worker.machine.turn.isIdle, !worker.machine.turn.needsLock(at: now) {
       _ = trial.send(FreeLock(lock: lock, owner: worker.machine.worker), from: worker.instance)
       worker.machine.turn.lockEnded(at: now)

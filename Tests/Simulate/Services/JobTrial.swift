@@ -116,7 +116,7 @@ package struct JobTrial {
     }
     let sent = instances[i].clock.time(trial.cluster)
     // Only workers die here, and no nodes. `CrashTrial` has the lock of suspects.
-    let turn: SuspectTurn = instances[i].machine.turn
+    let turn: SuspectPermit = instances[i].machine.turn
     if !turn.isIdle, !turn.needsLock(at: sent) { instances[i].machine.turn.lockEnded(at: sent) }
     if instances[i].machine.seeksTurn(at: sent) { instances[i].machine.turn.lockTaken(.expendable, at: sent) }
     guard !instances[i].machine.isLost(at: sent),

@@ -19,7 +19,7 @@ package struct LockTrial {
 
   private struct Instance {
     let clock: OwnClock
-    var watch: LeaseWatch
+    var watch: LeaseTimer
     var owner = Bytes("")
     var fence: Fence?
     var confirmed: Duration = .zero
@@ -51,7 +51,7 @@ package struct LockTrial {
     trial = try Trial(seed)
     for _ in 0..<3 {
       instances.append(
-        Instance(clock: OwnClock(&trial.dice), watch: LeaseWatch(expiryFactor: plant == .expiresEarly ? 0.2 : 1.25)))
+        Instance(clock: OwnClock(&trial.dice), watch: LeaseTimer(expiryFactor: plant == .expiresEarly ? 0.2 : 1.25)))
     }
   }
 

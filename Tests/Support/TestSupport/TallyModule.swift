@@ -115,9 +115,9 @@ private final class Definition: KeyFollower, DefinitionFormat {
   var prefixes: [[UInt8]] { [] }
   var isStored: Bool { true }
   var valueType: any HeapValue.Type { Tally.self }
-  func follow(_ key: UnsafeRawBufferPointer, at place: DerivedPlace) {}
+  func follow(_ key: UnsafeRawBufferPointer, at place: DerivedAccess) {}
   func keysWereReplaced() {}
-  func build(at place: DerivedPlace) -> Bool { false }
+  func build(at place: DerivedAccess) -> Bool { false }
 
   static var id: UInt64 { ModuleID.of("TallyDefs", version: 1) }
   static func names(_ followers: [any KeyFollower]) -> [[UInt8]] { followers.compactMap { ($0 as? Definition)?.name } }

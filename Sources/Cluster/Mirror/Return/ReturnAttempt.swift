@@ -103,7 +103,7 @@ final class ReturnAttempt: @unchecked Sendable {
   }
 
   /// Keys on their way may be on a server that has no slots yet, and reports nothing.
-  private func checkSlots(of watch: TargetWatch, in nodes: RESPValue) {
+  private func checkSlots(of watch: TargetSubscription, in nodes: RESPValue) {
     guard (nodes.text ?? "").split(separator: "\n").contains(where: { $0.contains("myself") && $0.contains(" [") })
     else { return }
     abandon("slots of \(watch.address) are being moved; try again when that is over")
@@ -140,7 +140,7 @@ final class ReturnAttempt: @unchecked Sendable {
   }
 
   /// Clients may have created, changed or dropped search indexes there.
-  private func takeIndexes(from watch: TargetWatch) {
+  private func takeIndexes(from watch: TargetSubscription) {
     guard context.withCore({ $0.modules.haveDefinitions }) else { return complete() }
     watch.ask(context.select(0) + [["FT._LIST"]]) { [self] in
       guard !isOver else { return }

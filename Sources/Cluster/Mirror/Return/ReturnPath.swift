@@ -16,7 +16,7 @@ final class ReturnPath: @unchecked Sendable {
   private static let lookNanoseconds: Int64 = 1_000_000_000
 
   let context: MirrorContext
-  private(set) var watches: [ServerAddress: TargetWatch] = [:]
+  private(set) var watches: [ServerAddress: TargetSubscription] = [:]
   /// Their values over there are to be read.
   var changed: KeyQueue = KeyQueue()
   /// Databases with keys on either side. A cluster has one.
@@ -102,7 +102,7 @@ final class ReturnPath: @unchecked Sendable {
 
   // MARK: servers
 
-  var allWatches: [TargetWatch] { watches.byAddress.map(\.value) }
+  var allWatches: [TargetSubscription] { watches.byAddress.map(\.value) }
 
   /// Stores the mark of the switch again.
   func markSwitched() {
@@ -125,13 +125,13 @@ final class ReturnPath: @unchecked Sendable {
       case .failure(let failure): context.note(failure.description)
       case .success(let map): adopt(map)
       }
-      askAll(TargetWatch.info, each: { [self] watch, reply in note(watch, InfoText(reply)) }, then: completion)
+      askAll(TargetSubscription.info, each: { [self] watch, reply in note(watch, InfoText(reply)) }, then: completion)
     }
   }
 
   /// - Parameter completion: takes nil, or why a server did not answer
   func askAll(
-    _ command: [String], each: @escaping @Sendable (TargetWatch, RESPValue) -> Void,
+    _ command: [String], each: @escaping @Sendable (TargetSubscription, RESPValue) -> Void,
     then completion: @escaping @Sendable (String?) -> Void
   ) {
     let open: Countdown = Countdown(watches.count, completion)
@@ -175,7 +175,7 @@ final class ReturnPath: @unchecked Sendable {
   }
 
   /// Takes a server's INFO. The first one begins its search.
-  private func note(_ watch: TargetWatch, _ facts: InfoText) {
+  private func note(_ watch: TargetSubscription, _ facts: InfoText) {
     context.notePolicy(of: watch.address, in: facts)
     let former: [String] = exchange(&watch.signs, with: SwitchRecord.signs(in: facts))
     adoption?.record.check(watch)
@@ -188,7 +188,7 @@ final class ReturnPath: @unchecked Sendable {
   }
 
   private func watch(_ address: ServerAddress) {
-    let watch = TargetWatch(address, context.pool.network) { [weak self] in
+    let watch = TargetSubscription(address, context.pool.network) { [weak self] in
       self?.noteChange(of: $0, at: address)
     } ended: { [weak self] reason in
       guard let self, !isOver else { return }
@@ -237,12 +237,12 @@ final class ReturnPath: @unchecked Sendable {
   // MARK: names
 
   /// All keys of the server are looked at again.
-  private func begin(_ watch: TargetWatch) {
+  private func begin(_ watch: TargetSubscription) {
     searches += 1
-    watch.search = TargetWatch.Search(number: searches, databases: databases.sorted(by: >))
+    watch.search = TargetSubscription.Search(number: searches, databases: databases.sorted(by: >))
   }
 
-  private func search(_ watch: TargetWatch) {
+  private func search(_ watch: TargetSubscription) {
     guard let search = watch.search, !search.isAsking, changed.count < Self.waitingMax else { return }
     guard let database = search.databases.last else { return endSearch(watch, search) }
     watch.search?.isAsking = true
@@ -256,7 +256,7 @@ final class ReturnPath: @unchecked Sendable {
       }
       for key in (parts[1].elements ?? []).compactMap(\.bytes).map({ MirrorKey($0, database: database) })
       where isRead(key, isFound: true) {
-        watch.search?.seen.insert(TargetWatch.Search.hash(key))
+        watch.search?.seen.insert(TargetSubscription.Search.hash(key))
         changed.insert(key)
       }
       watch.search?.cursor = next
@@ -285,11 +285,11 @@ final class ReturnPath: @unchecked Sendable {
   }
 
   /// Keys that are only here may have been removed there.
-  private func endSearch(_ watch: TargetWatch, _ search: TargetWatch.Search) {
+  private func endSearch(_ watch: TargetSubscription, _ search: TargetSubscription.Search) {
     watch.search = nil
     forEachLocation { key in
       guard context.pool.map?.primary(of: key.slot) == watch.address,
-        !search.seen.contains(TargetWatch.Search.hash(key))
+        !search.seen.contains(TargetSubscription.Search.hash(key))
       else { return }
       changed.insert(key)
     }

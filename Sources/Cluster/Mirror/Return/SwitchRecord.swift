@@ -71,7 +71,7 @@ final class SwitchRecord {
   }
 
   /// Stores a server's first signs, and compares later ones with them.
-  func check(_ watch: TargetWatch) {
+  func check(_ watch: TargetSubscription) {
     let isNew: Bool = fields["\(watch.address)", default: "?"] == "?"
     for (sign, value) in zip(Self.signs, watch.signs) {
       let name: String = sign.field == "run_id" ? "\(watch.address)" : "\(watch.address) \(sign.field)"

@@ -1,7 +1,7 @@
 import TernWire
 
 /// An instance's view of its leader's health.
-struct LeaderWatch: Sendable {
+struct LeaderMonitor: Sendable {
   /// The latest leader, which may be this instance.
   var leader: MemberName?
   /// When the leader was last known to commit.

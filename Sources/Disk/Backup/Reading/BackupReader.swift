@@ -30,7 +30,7 @@ package final class BackupReader {
     var byteCount: Int = 0
   }
 
-  private let place: BackupPlace
+  private let place: KnownBackupStore
   private let target: RestoreTarget
   private let width: Int
   private let sink: any RestoreSink
@@ -53,7 +53,7 @@ package final class BackupReader {
   ///
   /// - Parameter width: this many objects are read ahead, unless they have more than 4 MB on average
   package init(
-    _ place: BackupPlace, _ target: RestoreTarget, width: Int = 16, into sink: any RestoreSink,
+    _ place: KnownBackupStore, _ target: RestoreTarget, width: Int = 16, into sink: any RestoreSink,
     then completion: @escaping BackupCalls.Completion<Outcome>
   ) {
     self.place = place

@@ -2,7 +2,7 @@
 /// missing right would show only after a failover. A listing alone succeeds with any key if the names are not
 /// encrypted.
 final class StoreProbe {
-  private let place: BackupPlace
+  private let place: KnownBackupStore
   private var calls: BackupCalls { place.calls }
   private var attempts: Attempts = Attempts(pauseMax: 60_000)
   private var isAsking: Bool = false
@@ -18,7 +18,7 @@ final class StoreProbe {
   private static let samplesMax: Int = 3
   private static let sampleBytesMax: Int = 64 << 10
 
-  init(_ place: BackupPlace) {
+  init(_ place: KnownBackupStore) {
     self.place = place
     postpone()
   }

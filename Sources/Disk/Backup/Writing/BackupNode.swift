@@ -1,7 +1,7 @@
 /// The node whose data a `BackupMachine` backs up. No call waits for the store.
 package protocol BackupNode: AnyObject {
   /// nil unless this node should write the backup now.
-  func turn() -> BackupTurn?
+  func turn() -> BackupLeadership?
   /// Runs `body` under the node's lock.
   func journal<Value>(_ body: (inout BackupJournal) -> Value) -> Value?
   /// nil if the node no longer has that part of the log.
@@ -34,7 +34,7 @@ package enum BackupRelation: Sendable {
 }
 
 /// The state of a node that leads.
-package struct BackupTurn: Sendable {
+package struct BackupLeadership: Sendable {
   /// `BackupJournal.turn`
   package var number: Int
   /// 0 without a quorum.

@@ -12,7 +12,7 @@ final class BackupSession {
   let beganAt: Int64
   private let condition: Condition
   /// As of the last step at which the node led.
-  var turn: BackupTurn
+  var turn: BackupLeadership
   var turnSeenAt: Int64
   var hasSnapshot: Bool
   /// The store has the log up to here.
@@ -33,7 +33,7 @@ final class BackupSession {
 
   /// - Parameter tip: nil for a new timeline
   init(
-    _ run: BackupObject.Run, _ turn: BackupTurn, era: Int, condition: Condition, continuing tip: BackupObject?,
+    _ run: BackupObject.Run, _ turn: BackupLeadership, era: Int, condition: Condition, continuing tip: BackupObject?,
     steady: Int64
   ) {
     self.run = run

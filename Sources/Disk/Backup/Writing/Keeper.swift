@@ -3,7 +3,7 @@
 /// room.
 final class Keeper {
   private let node: any BackupNode
-  private let place: BackupPlace
+  private let place: KnownBackupStore
   private let session: BackupSession
   private let plants: BackupPlants
   private var snapshots: Attempts = Attempts(pauseMax: 600_000)
@@ -31,7 +31,7 @@ final class Keeper {
   /// With less free memory, a verification waits for a later round.
   private static let freeBytesMin: Int = 32 << 20
 
-  init(_ node: any BackupNode, _ place: BackupPlace, _ session: BackupSession, plants: BackupPlants) {
+  init(_ node: any BackupNode, _ place: KnownBackupStore, _ session: BackupSession, plants: BackupPlants) {
     self.node = node
     self.place = place
     self.session = session

@@ -1,6 +1,6 @@
 /// Replaces many short segments with one. The short ones stay until the next round, so that no listing can miss both.
 struct SegmentMerger {
-  let place: BackupPlace
+  let place: KnownBackupStore
   let session: BackupSession
   let catalog: BackupCatalog
   let plants: BackupPlants

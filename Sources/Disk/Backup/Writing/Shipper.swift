@@ -2,7 +2,7 @@
 /// `Rest`.
 final class Shipper {
   private let node: any BackupNode
-  private let place: BackupPlace
+  private let place: KnownBackupStore
   private let session: BackupSession
   private let plants: BackupPlants
   private(set) var attempts: Attempts = Attempts(pauseMax: 5000)
@@ -24,7 +24,7 @@ final class Shipper {
   private static let period: Int64 = 700
   private static let heartbeatPeriod: Int64 = 4000
 
-  init(_ node: any BackupNode, _ place: BackupPlace, _ session: BackupSession, plants: BackupPlants) {
+  init(_ node: any BackupNode, _ place: KnownBackupStore, _ session: BackupSession, plants: BackupPlants) {
     self.node = node
     self.place = place
     self.session = session
@@ -39,7 +39,7 @@ final class Shipper {
   func step() {
     if let rest = session.rest { continueOrEnd(rest) }
     guard session.rest == nil, !isBusy, attempts.isDue(at: steady) else { return }
-    let turn: BackupTurn = session.turn
+    let turn: BackupLeadership = session.turn
     let isSilent: Bool = session.wroteAt.map { steady - $0 >= Self.heartbeatPeriod } ?? true
     let isUrgent: Bool = turn.committed - session.cursor >= turn.rules.segmentBytes || turn.fullSyncs != fullSyncs
     guard isUrgent || steady - lookedAt >= Self.period else { return }
@@ -109,7 +109,7 @@ final class Shipper {
   }
 
   private func continueOrEnd(_ rest: Rest) {
-    let turn: BackupTurn = session.turn
+    let turn: BackupLeadership = session.turn
     guard !rest.hasLostToken, turn.fullSyncs == fullSyncs, isIdle(upTo: turn.committed) else {
       return session.wake(at: steady)
     }

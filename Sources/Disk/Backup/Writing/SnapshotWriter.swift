@@ -1,7 +1,7 @@
 /// Writes one snapshot. It counts from its last piece on, which therefore waits until everything in it is committed,
 /// and until the place is known to be still this run's.
 final class SnapshotWriter {
-  private let place: BackupPlace
+  private let place: KnownBackupStore
   private let session: BackupSession
   /// Released as early as possible, since the node keeps old values for it.
   private var snapshot: (any BackupSnapshot)?
@@ -10,7 +10,7 @@ final class SnapshotWriter {
 
   /// Begins at once. The result is nil if the run has ended meanwhile.
   init(
-    _ snapshot: any BackupSnapshot, _ place: BackupPlace, _ session: BackupSession,
+    _ snapshot: any BackupSnapshot, _ place: KnownBackupStore, _ session: BackupSession,
     then completion: @escaping BackupCalls.Completion<BackupObject?>
   ) {
     self.snapshot = snapshot

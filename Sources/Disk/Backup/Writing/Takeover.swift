@@ -53,7 +53,8 @@ final class Takeover {
   /// - Parameters:
   ///   - turn: as it is after the listing, with a lease. A later leader then sees at least as much.
   ///   - askedAt: when the listing was requested
-  func decide(_ whole: BackupCatalog, _ turn: BackupTurn, _ place: BackupPlace, askedAt: Int64) throws(BackupError)
+  func decide(_ whole: BackupCatalog, _ turn: BackupLeadership, _ place: KnownBackupStore, askedAt: Int64)
+    throws(BackupError)
     -> Verdict
   {
     let known: String? = [claims.source, turn.origin.cluster].compactMap(\.self).first { whole.only($0).newest != nil }
@@ -104,7 +105,7 @@ final class Takeover {
         tip.run.source, catalog, turn, after: tip, isFellow: isFellow, isCertain: isOwn, continues: continues, place))
   }
 
-  private func relation(to tip: BackupObject, _ proof: BackupPlace.Proof, usesClaims: Bool) -> BackupRelation {
+  private func relation(to tip: BackupObject, _ proof: KnownBackupStore.Proof, usesClaims: Bool) -> BackupRelation {
     var relation: BackupRelation = node.relation(to: tip, proof.origin)
     if usesClaims, relation == .unrelated || relation == .behind, let claim = claims.claim(to: tip) {
       let renamed: BackupRelation? = claim.histories.first.map {
@@ -118,7 +119,7 @@ final class Takeover {
     return relation == .continues && node.log(start..<tip.end) ?? proof.tail != proof.tail ? .behind : relation
   }
 
-  private func observe(_ tip: BackupObject, _ turn: BackupTurn, isPromoted: Bool, now: Int64) -> Watch {
+  private func observe(_ tip: BackupObject, _ turn: BackupLeadership, isPromoted: Bool, now: Int64) -> Watch {
     var seen: Watch = Watch(turn: turn.number, began: (now, turn.now), tip: tip, changedAt: now)
     if let watch, watch.turn == turn.number { seen = watch }
     if exchange(&seen.isWaking, with: false) { seen.changedAt = now }
@@ -132,9 +133,9 @@ final class Takeover {
   }
 
   private func begin(
-    _ source: String, _ catalog: BackupCatalog, _ turn: BackupTurn, after tip: BackupObject?, isFellow: Bool,
+    _ source: String, _ catalog: BackupCatalog, _ turn: BackupLeadership, after tip: BackupObject?, isFellow: Bool,
     isCertain: Bool = false,
-    continues: Bool = false, _ place: BackupPlace
+    continues: Bool = false, _ place: KnownBackupStore
   ) throws(BackupError) -> BackupSession {
     let latest: BackupObject.Run? = catalog.objects.keys.map(\.run).max { $0.precedes($1) }
     // The listing may lack a run that has just begun. That of an earlier leader still comes first, and no other has the

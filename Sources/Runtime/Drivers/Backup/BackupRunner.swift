@@ -80,13 +80,14 @@ package final class BackupRunner: Sendable {
   }
 
   private func run<Value>(
-    limit: Int64?, _ begin: (BackupPlace, @escaping BackupCalls.Completion<Value>) -> Void, meanwhile: () -> Void = {}
+    limit: Int64?, _ begin: (KnownBackupStore, @escaping BackupCalls.Completion<Value>) -> Void,
+    meanwhile: () -> Void = {}
   ) throws(BackupError) -> Value {
     let calls: BackupCalls = BackupCalls(steady: FileClock.monotonicMilliseconds)
     let deadline: Int64 = limit.map { calls.steady + $0 } ?? .max
     defer { calls.close() }
     var result: Result<Value, BackupError>?
-    begin(BackupPlace(calls)) { result = $0 }
+    begin(KnownBackupStore(calls)) { result = $0 }
     while true {
       if let result { return try result.get() }
       guard isCancelled?.isUp != true else { throw BackupError("the server was stopped") }

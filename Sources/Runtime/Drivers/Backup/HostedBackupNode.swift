@@ -15,12 +15,12 @@ final class HostedBackupNode: BackupNode {
     self.index = index
   }
 
-  func turn() -> BackupTurn? {
-    core.get(nil) { (node: NodeCore) -> BackupTurn? in
+  func turn() -> BackupLeadership? {
+    core.get(nil) { (node: NodeCore) -> BackupLeadership? in
       // Both clocks are read under the lock. Otherwise the wait for a long script would look like a step of the wall
       // clock.
       let steady: Int64 = FileClock.monotonicMilliseconds
-      var turn: BackupTurn? = node.backupTurn(now: core.now())
+      var turn: BackupLeadership? = node.backupTurn(now: core.now())
       turn?.steady = steady
       return turn
     }

@@ -123,7 +123,7 @@ final class LeaderLinks: @unchecked Sendable {
 
   /// Called at every tick. A former leader may have vanished silently: a power failure, a partition or a suspended
   /// process closes no connection.
-  func follow(_ place: NodeCore.LeaderPlace, _ host: NodeHost) {
+  func follow(_ place: NodeCore.LeaderAddress, _ host: NodeHost) {
     for (link, _) in leaving where !link.isAwaited { link.close("nobody waits for its replies") }
     // The leader may turn out to be the same.
     if case .unknown = place { return }

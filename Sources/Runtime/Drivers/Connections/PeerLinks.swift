@@ -17,7 +17,7 @@ package final class PeerLinks: @unchecked Sendable {
   /// Consecutive messages on one link share a packet.
   private var unsent: (link: PeerLinkID, bytes: [UInt8])?
   private var isClosed: Bool = false
-  private var busyWatch: BusyWatch?
+  private var busyWatch: BusySignaller?
 
   func perform(_ effect: PeerEffect, _ host: NodeHost) {
     guard !isClosed else { return }
@@ -44,11 +44,11 @@ package final class PeerLinks: @unchecked Sendable {
   /// Called when the instances or the configuration have changed.
   func updateBusyWatch(_ host: NodeHost) {
     guard !isClosed, let view, host.clock.virtual == nil, busyWatch != nil || !view.nodes.isEmpty else { return }
-    let watch: BusyWatch = busyWatch ?? BusyWatch(host)
+    let watch: BusySignaller = busyWatch ?? BusySignaller(host)
     busyWatch = watch
-    let audience: BusyWatch.Audience = host.lock.withLock {
+    let audience: BusySignaller.Audience = host.lock.withLock {
       host.core.quorum?.busyTime.ownWorkAt = { watch.workedAt.load(ordering: .relaxed) }
-      return BusyWatch.Audience(
+      return BusySignaller.Audience(
         addresses: view.nodes, login: host.core.configuration.memberLogin,
         source: host.core.configuration.bindSourceAddress)
     }

@@ -58,7 +58,7 @@ package final class SentinelStateFile: Sendable {
     state = Mutex(State(place: Self.place(configuration.ternSentinelState, configurationFile)))
   }
 
-  private static func place(_ choice: SentinelStatePlace, _ configurationFile: String?) -> Place {
+  private static func place(_ choice: SentinelStateLocation, _ configurationFile: String?) -> Place {
     guard let file = configurationFile else { return .own }
     switch choice {
     case .file: return .configuration(file)

@@ -271,14 +271,14 @@ extension NodeCore {
 
   // MARK: neighbours
 
-  package enum LeaderPlace: Hashable, Sendable {
+  package enum LeaderAddress: Hashable, Sendable {
     case here
     case at(host: String, port: Int)
     /// The reason why the leader is unknown.
     case unknown(String)
   }
 
-  package var leaderPlace: LeaderPlace {
+  package var leaderPlace: LeaderAddress {
     if !isReplica { return .here }
     if let primary = upstream.primary { return .at(host: primary.host, port: primary.port) }
     return .unknown(leaderAbsence.map(QuorumNode.addingRemedy) ?? "this member waits for an election")

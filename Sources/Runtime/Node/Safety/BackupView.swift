@@ -16,10 +16,10 @@ package struct BackupView {
   }
 
   /// nil for a leader that has committed nothing yet.
-  func turn(now: Int64) -> BackupTurn? {
+  func turn(now: Int64) -> BackupLeadership? {
     let origin: BackupOrigin = BackupOrigin(
       replid: "\(node.history.replid)", cluster: node.leads ? node.clusterID ?? "-" : "-")
-    var turn: BackupTurn = BackupTurn(
+    var turn: BackupLeadership = BackupLeadership(
       number: node.backup.turn, origin: origin, logEnd: node.engine.log.endOffset, now: now, rules: rules)
     turn.formerReplid = node.history.secondReplidOffset < 0 ? "" : "\(node.history.replid2)"
     turn.fullSyncs = node.downstream.fullSyncs

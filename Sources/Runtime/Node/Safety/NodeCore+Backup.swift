@@ -55,7 +55,7 @@ extension NodeCore {
   }
 
   /// nil unless this node should write the backup. The backup's machine asks at each of its steps.
-  package func backupTurn(now: Int64) -> BackupTurn? {
+  package func backupTurn(now: Int64) -> BackupLeadership? {
     backup.watchdog.noteStep()
     guard BackupView(self).mayWrite else { return nil }
     setTime(now)

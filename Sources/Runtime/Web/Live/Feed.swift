@@ -88,12 +88,12 @@ final class Feed: Sendable {
   }
 
   private func watchRole() {
-    let watch = Mutex(RoleWatch(own: ownAddress))
+    let watch = Mutex(RoleMonitor(own: ownAddress))
     let id = host.effects.ticker.addHandler { [weak self, clock = host.clock] core in
       // Under the node's lock. Nearly always nothing has changed.
       guard core.loading == nil else { return }
       let primary = core.primaryEndpoint.map { "\($0.host):\($0.port)" }
-      let state = RoleWatch.State(isReplica: core.isReplica, isConnected: core.isConnectedToPrimary, primary: primary)
+      let state = RoleMonitor.State(isReplica: core.isReplica, isConnected: core.isConnectedToPrimary, primary: primary)
       let now = clock.wallMilliseconds()
       let changes = watch.withLock { $0.look(state, now: now) }
       if !changes.isEmpty { self?.note(changes, now: now) }
@@ -101,7 +101,7 @@ final class Feed: Sendable {
     state.withLock { $0.tickID = id }
   }
 
-  private func note(_ changes: [RoleWatch.Change], now: Int64) {
+  private func note(_ changes: [RoleMonitor.Change], now: Int64) {
     for change in changes {
       var kind = Journal.Event.Kind.role
       if case .failover(let from, let to, let milliseconds) = change {

@@ -104,7 +104,7 @@ enum IndexCommands {
   }
 
   /// Also those that the build has not reached.
-  private static func keys(of index: SearchIndex, at place: DerivedPlace) -> [[UInt8]] {
+  private static func keys(of index: SearchIndex, at place: DerivedAccess) -> [[UInt8]] {
     if let reader: IndexReader = IndexReader(index, root: place.root, keys: place.reader), reader.isBuilt {
       return reader.root.allSlots.compactMap { reader.root.record($0).map { Array($0.key) } }
     }

@@ -54,7 +54,7 @@ struct IndexReport {
       throw CommandError("Unknown index name")
     }
     try index.definition.authorize(call.readableKeys)
-    let place: DerivedPlace = call.engine.derived.place(of: number)
+    let place: DerivedAccess = call.engine.derived.place(of: number)
     let report: IndexReport = IndexReport(
       index: index, root: IndexReader(index, root: place.root, keys: place.reader)?.root)
     let cursors: [Int] = [nil, index.definition.name].map { state.cursors.count(of: $0, now: call.engine.dataTime) }

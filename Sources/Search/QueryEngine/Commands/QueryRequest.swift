@@ -140,7 +140,7 @@ struct QueryRequest: Sendable {
     let (clock, mayLeave): (@Sendable () -> Int64, Bool) = (call.engine.monotonicNanoseconds, call.mayReadOnSnapshot)
     let started: Int64 = clock()
     let deadline: Int64 = timeoutMilliseconds == 0 ? .max : started + Int64(timeoutMilliseconds) * 1_000_000
-    let place: DerivedPlace = derived.place(of: number)
+    let place: DerivedAccess = derived.place(of: number)
     var steps: Int = mayLeave ? 0 : Self.buildStepsMax
     while steps > 0, place.root.map(SearchRoot.init)?.isBuilt != true, derived.build(steps: 1),
       clock() < min(deadline, started + Self.buildNanosecondsMax)

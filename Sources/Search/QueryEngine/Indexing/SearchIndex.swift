@@ -76,7 +76,7 @@ package final class SearchIndex: KeyFollower, @unchecked Sendable {
 
   package func keysWereReplaced() { skipsScan = false }
 
-  package func follow(_ key: RawBytes, at place: DerivedPlace) {
+  package func follow(_ key: RawBytes, at place: DerivedAccess) {
     let entry: Entry? = place.entry(key)
     if entry == nil { place.writes.noteRemoved(key) }
     if let entry, columns.survive(place.writes.change),
@@ -89,7 +89,7 @@ package final class SearchIndex: KeyFollower, @unchecked Sendable {
   }
 
   /// Visits keys in the order of their hashes, so that a step can end anywhere. The graphs come after that.
-  package func build(at place: DerivedPlace) -> Bool {
+  package func build(at place: DerivedAccess) -> Bool {
     guard let root: SearchRoot = root(at: place) else { return false }
     guard !root.isBuilt else { return advanceGraph(root, at: place) }
     let (position, hash): (UInt64, ByteHash) = (root.header.pointee.position, place.reader.hash)
@@ -116,7 +116,7 @@ package final class SearchIndex: KeyFollower, @unchecked Sendable {
   }
 
   /// Returns false if all graphs were complete.
-  private func advanceGraph(_ root: SearchRoot, at place: DerivedPlace) -> Bool {
+  private func advanceGraph(_ root: SearchRoot, at place: DerivedAccess) -> Bool {
     guard let field = graphFields.first(where: { root.fields[$0.number].vectors.graphStepCount > 0 }) else {
       return false
     }
@@ -147,7 +147,7 @@ package final class SearchIndex: KeyFollower, @unchecked Sendable {
   }
 
   /// Returns an estimate of the time that it took, in nanoseconds.
-  private func follow(_ key: RawBytes, _ entry: Entry?, at place: DerivedPlace) -> Int {
+  private func follow(_ key: RawBytes, _ entry: Entry?, at place: DerivedAccess) -> Int {
     guard let present: SearchRoot = root(at: place) else { return 0 }
     let hash: ByteHash = place.reader.hash
     let code: UInt32 = hash.short(key)
@@ -182,7 +182,7 @@ package final class SearchIndex: KeyFollower, @unchecked Sendable {
     return writer.write(document == nil ? nil : key, at: slot, definition.fields, root, hash, heap)
   }
 
-  private func setExpiry(of document: Entry?, at slot: UInt32, _ place: DerivedPlace) {
+  private func setExpiry(of document: Entry?, at slot: UInt32, _ place: DerivedAccess) {
     var key: UInt64 = document?.expiry.map(SearchRoot.expiryKey) ?? ValueKey.none
     guard place.root.map(SearchRoot.init)?.header.pointee.expiries[slot] != key,
       let root: SearchRoot = editableRoot(at: place)
@@ -221,7 +221,7 @@ package final class SearchIndex: KeyFollower, @unchecked Sendable {
   /// A write that takes a document beyond a limit is refused. Where that is impossible, queries fail until the document
   /// fits.
   @inline(never)
-  private func note(_ excess: IndexingFailure?, of key: RawBytes, at place: DerivedPlace) {
+  private func note(_ excess: IndexingFailure?, of key: RawBytes, at place: DerivedAccess) {
     guard
       editableRoot(at: place)?.header.pointee.oversized.set(
         key, isIncluded: excess != nil, place.reader.hash, place.heap) == true,
@@ -232,7 +232,7 @@ package final class SearchIndex: KeyFollower, @unchecked Sendable {
   }
 
   /// Creates the root, or makes room for new fields.
-  private func root(at place: DerivedPlace) -> SearchRoot? {
+  private func root(at place: DerivedAccess) -> SearchRoot? {
     let old: SearchRoot? = place.root.map(SearchRoot.init)
     guard old?.header.pointee.fieldCount != definition.fields.count else { return old }
     if !omitted.isEmpty {
@@ -249,7 +249,7 @@ package final class SearchIndex: KeyFollower, @unchecked Sendable {
     return place.root.map(SearchRoot.init)
   }
 
-  private func editableRoot(at place: DerivedPlace) -> SearchRoot? {
+  private func editableRoot(at place: DerivedAccess) -> SearchRoot? {
     place.root = place.root.map(place.heap.editable)
     return place.root.map(SearchRoot.init)
   }

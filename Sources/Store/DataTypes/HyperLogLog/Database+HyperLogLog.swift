@@ -12,13 +12,13 @@ extension Database {
     return entry
   }
 
-  func hyperLogLogForWrite(_ key: KeyView) throws(CommandError) -> StringPlace? {
+  func hyperLogLogForWrite(_ key: KeyView) throws(CommandError) -> StringSlot? {
     guard let position = try stringPlace(key) else { return nil }
     guard HyperLogLog.isValid(position.entry.sketch) else { throw Self.notHyperLogLog }
     return position
   }
 
-  private func editor(_ position: StringPlace?) -> HyperLogLogEditor {
+  private func editor(_ position: StringSlot?) -> HyperLogLogEditor {
     guard let position else { return HyperLogLogEditor(nil, sparseBytesMax: engine.limits.sparseHyperLogLogBytes) }
     return HyperLogLogEditor(position.entry.sketch, sparseBytesMax: engine.limits.sparseHyperLogLogBytes)
   }

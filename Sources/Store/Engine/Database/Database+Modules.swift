@@ -1,23 +1,23 @@
 /// Operations for families of commands in other modules that keep their data in strings.
 extension Database {
   /// A string that a command has looked up for writing. It is valid until the next change of the database.
-  package struct StringPlace {
+  package struct StringSlot {
     fileprivate let position: KeyTable.Position
     package var entry: Entry { position.entry }
   }
 
   /// nil if the key does not exist.
-  package func stringPlace(_ key: KeyView) throws(CommandError) -> StringPlace? {
-    try stringForWrite(key).map(StringPlace.init)
+  package func stringPlace(_ key: KeyView) throws(CommandError) -> StringSlot? {
+    try stringForWrite(key).map(StringSlot.init)
   }
 
   /// The string's bytes, to be changed in place. The caller records the effect and the event.
-  package func editBytes(_ key: KeyView, at place: StringPlace) -> UnsafeMutableRawBufferPointer {
+  package func editBytes(_ key: KeyView, at place: StringSlot) -> UnsafeMutableRawBufferPointer {
     table.editableString(key, at: place.position, count: place.entry.stringCount, access: accessClock)
   }
 
   /// Replaces or creates the string, and keeps its expiry. The caller records the effect and the event.
-  package func replaceBytes(_ key: KeyView, at place: StringPlace?, with bytes: UnsafeRawBufferPointer) {
+  package func replaceBytes(_ key: KeyView, at place: StringSlot?, with bytes: UnsafeRawBufferPointer) {
     table.setByteString(key, at: place?.position, bytes, isRaw: true, expiry: place?.entry.expiry, access: accessClock)
   }
 

@@ -14,21 +14,21 @@ package protocol KeyFollower: AnyObject, Sendable {
   var keepsKeys: Bool { get }
 
   /// A key with one of the prefixes may have changed. The follower looks at its present value.
-  func follow(_ key: UnsafeRawBufferPointer, at place: DerivedPlace)
+  func follow(_ key: UnsafeRawBufferPointer, at place: DerivedAccess)
   /// All keys were replaced, and the value was discarded.
   func keysWereReplaced()
   /// The keys and the value are those of an earlier time again.
   func keysWereRestored()
   /// Builds a small part of the value. Returns false if it is complete.
-  func build(at place: DerivedPlace) -> Bool
+  func build(at place: DerivedAccess) -> Bool
   /// Why the node should get no clients. It is only asked while the node serves, and the value is complete.
-  func unreadiness(at place: DerivedPlace) -> String?
+  func unreadiness(at place: DerivedAccess) -> String?
 }
 
 extension KeyFollower {
   package var keepsKeys: Bool { false }
   package func keysWereRestored() {}
-  package func unreadiness(at place: DerivedPlace) -> String? { nil }
+  package func unreadiness(at place: DerivedAccess) -> String? { nil }
 }
 
 /// Keeps memory and snapshots between commands, as the cursors of searches do.
@@ -38,7 +38,7 @@ package protocol MemoryKeeper: AnyObject {
 }
 
 /// What a `KeyFollower` works with: its value, and the keys.
-package struct DerivedPlace {
+package struct DerivedAccess {
   fileprivate let database: Database
   fileprivate let slot: UnsafeMutablePointer<ValueBlock?>
 
@@ -155,7 +155,7 @@ package final class DerivedData {
   }
 
   /// - Parameter number: the position in `followers`
-  package func place(of number: Int) -> DerivedPlace { DerivedPlace(database: databases[0], slot: roots[number]) }
+  package func place(of number: Int) -> DerivedAccess { DerivedAccess(database: databases[0], slot: roots[number]) }
 
   /// Must follow each change of a key in database 0.
   func follow(_ key: KeyView) {
@@ -176,7 +176,7 @@ package final class DerivedData {
   }
 
   /// Visits the guards that follow this key.
-  func forEachGuard(of key: UnsafeRawBufferPointer, _ body: (any RecordGuard, DerivedPlace) -> Void) {
+  func forEachGuard(of key: UnsafeRawBufferPointer, _ body: (any RecordGuard, DerivedAccess) -> Void) {
     for i in prefixes.indices where prefixes[i].contains(where: { key.starts(with: $0) }) {
       if let follower: any RecordGuard = followers[i] as? any RecordGuard { body(follower, place(of: i)) }
     }

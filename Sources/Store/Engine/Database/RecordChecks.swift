@@ -1,7 +1,7 @@
 /// A follower whose keys hold records, which clients must not damage.
 package protocol RecordGuard: KeyFollower {
   /// Whether the key, as it is now, may hold data that do not look like a record; nil if it is not the key of a record.
-  func toleratesForeignValue(at key: UnsafeRawBufferPointer, _ place: DerivedPlace) -> Bool?
+  func toleratesForeignValue(at key: UnsafeRawBufferPointer, _ place: DerivedAccess) -> Bool?
   /// Why the entry could not be added to database 0; nil if it could.
   func objection(to entry: Entry) -> String?
 }

@@ -6,7 +6,7 @@ struct FunctionLibrary {
   let source: [UInt8]
   var functions: [Function] = []
   /// Whether its variables are still as loading has left them.
-  var state: LuaStateWatch?
+  var state: LuaStateTracker?
 
   struct Function {
     let name: [UInt8]

@@ -16,7 +16,7 @@ struct BuildLog {
     lastLine = nil
   }
 
-  mutating func noteStep(of name: String, _ root: IndexRoot, at place: DerivedPlace) {
+  mutating func noteStep(of name: String, _ root: IndexRoot, at place: DerivedAccess) {
     let now: Int64 = clock()
     if let progress: Int = root.phase.progress {
       guard now - (lastLine ?? started) >= Self.intervalNanoseconds else { return }

@@ -38,7 +38,7 @@ struct IndexBuild {
   let set: IndexSet
   /// Editable.
   let root: IndexRoot
-  let place: DerivedPlace
+  let place: DerivedAccess
 
   /// A step that ends a phase begins the next, so a small keyspace needs one step for each segment.
   func step(batchBytes: Int) {

@@ -6,7 +6,7 @@ package import TernEngine
 /// fail. It is tolerated where the key has another purpose: it holds such a value already, or has a name like
 /// `user:ada:cart`.
 extension IndexSet: RecordGuard {
-  package func toleratesForeignValue(at key: RawBytes, _ place: DerivedPlace) -> Bool? {
+  package func toleratesForeignValue(at key: RawBytes, _ place: DerivedAccess) -> Bool? {
     guard reader.id(of: key) != nil else { return nil }
     guard let entry: Entry = place.entry(key), !entry.isExpired(at: place.now) else {
       return key.after(layout.prefix.count).contains(UInt8(ascii: ":"))
@@ -25,7 +25,7 @@ extension IndexSet: RecordGuard {
   }
 
   /// Returns true if the present command will be undone because of this error.
-  func refuses(_ entry: Entry, _ error: DocumentError, at place: DerivedPlace) -> Bool {
+  func refuses(_ entry: Entry, _ error: DocumentError, at place: DerivedAccess) -> Bool {
     guard place.checks.isChecking, !error.isForeign || !place.checks.toleratesForeignValue(at: entry.keyBytes) else {
       return false
     }

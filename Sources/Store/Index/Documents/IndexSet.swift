@@ -9,7 +9,7 @@ package import TernEngine
 package final class IndexSet: KeyFollower, @unchecked Sendable {
   package let schema: any DocumentSchema
   package let layout: DocumentLayout
-  let places: [FieldPlaces]
+  let places: [FieldPositions]
   let reader: DocumentReader
   /// Apart, so that many bad keys do not silence the other kind.
   private let keyWarnings: Warnings = Warnings()
@@ -37,7 +37,7 @@ package final class IndexSet: KeyFollower, @unchecked Sendable {
     buildLog = BuildLog(clock: clock)
     self.schema = schema
     layout = schema.layout
-    places = schema.layout.fields.indices.map { FieldPlaces(of: $0, in: schema.layout) }
+    places = schema.layout.fields.indices.map { FieldPositions(of: $0, in: schema.layout) }
     reader = DocumentReader(schema)
   }
 
@@ -57,14 +57,14 @@ package final class IndexSet: KeyFollower, @unchecked Sendable {
 
   package func keysWereReplaced() { hasBeenReady = false }
 
-  package func unreadiness(at place: DerivedPlace) -> String? {
+  package func unreadiness(at place: DerivedAccess) -> String? {
     guard !hasBeenReady else { return nil }
     let missed: IndexView.Missed? = IndexView(self, place).missed()
     hasBeenReady = missed == nil
     return missed.map { "this instance cannot read its records: '\($0.key)' \($0.error.reason)" }
   }
 
-  package func build(at place: DerivedPlace) -> Bool {
+  package func build(at place: DerivedAccess) -> Bool {
     if place.root == nil {
       place.root = IndexRoot(indexes: layout.indexes.count, in: place.heap).block
       buildLog.begin()
@@ -78,7 +78,7 @@ package final class IndexSet: KeyFollower, @unchecked Sendable {
     return false
   }
 
-  package func follow(_ key: RawBytes, at place: DerivedPlace) {
+  package func follow(_ key: RawBytes, at place: DerivedAccess) {
     guard let block: ValueBlock = place.root, let id: RawBytes = reader.id(of: key) else { return }
     if place.checks.isChecking,
       let reason: String = place.entry(key).flatMap({ schema.objection(toStoring: $0, at: place) })
@@ -98,7 +98,7 @@ package final class IndexSet: KeyFollower, @unchecked Sendable {
   }
 
   /// Makes the trees agree with a document.
-  func update(_ id: RawBytes, _ entry: Entry?, at place: DerivedPlace) {
+  func update(_ id: RawBytes, _ entry: Entry?, at place: DerivedAccess) {
     let new: RawPostings = read(entry, id: id, at: place)
     guard let block: ValueBlock = place.root else { return }
     let old: RawPostings = reader.storedPostings(of: id, in: IndexRoot(block))
@@ -110,7 +110,7 @@ package final class IndexSet: KeyFollower, @unchecked Sendable {
   }
 
   /// The entries that a key should have. Also updates the lists of rejected keys.
-  func read(_ entry: Entry?, id: RawBytes, at place: DerivedPlace) -> RawPostings {
+  func read(_ entry: Entry?, id: RawBytes, at place: DerivedAccess) -> RawPostings {
     do throws(DocumentError) {
       let postings: RawPostings = if let entry { try reader.postings(of: entry, id: id) } else { RawPostings() }
       if place.root.map(IndexRoot.init)?.hasRejections == true { noteRejection(of: id, in: nil, at: place) }
@@ -126,7 +126,7 @@ package final class IndexSet: KeyFollower, @unchecked Sendable {
   }
 
   /// - Parameter wanted: the tree that lists the key from now on; nil for a document, or no key
-  private func noteRejection(of id: RawBytes, in wanted: Int?, at place: DerivedPlace) {
+  private func noteRejection(of id: RawBytes, in wanted: Int?, at place: DerivedAccess) {
     guard let root: IndexRoot = editableRoot(place) else { return }
     for tree in IndexRoot.foreign...IndexRoot.unreadable {
       // Every query reports these counts, or fails because of them.
@@ -145,7 +145,7 @@ package final class IndexSet: KeyFollower, @unchecked Sendable {
     return Postings(try reader.postings(of: entry, id: id))
   }
 
-  private func replace(_ old: RawPostings, by new: RawPostings, id: RawBytes, at place: DerivedPlace) {
+  private func replace(_ old: RawPostings, by new: RawPostings, id: RawBytes, at place: DerivedAccess) {
     guard let root: IndexRoot = editableRoot(place) else { return }
     let heap: ValueHeap = place.heap
     // A bit for each tree whose entries stay.
@@ -172,13 +172,13 @@ package final class IndexSet: KeyFollower, @unchecked Sendable {
     if !new.bytes.isEmpty { root.trees[IndexRoot.documents].insert(new.bytes, heap) }
   }
 
-  func logClash(of posting: Postings.Posting, id: RawBytes, at place: DerivedPlace) {
+  func logClash(of posting: Postings.Posting, id: RawBytes, at place: DerivedAccess) {
     if let clash: String = IndexView(self, place).clash(of: posting, id: id) { keyWarnings.log(clash, at: place) }
   }
 
   func isUnique(_ posting: Postings.Posting) -> Bool { layout.isUnique(posting) }
 
-  private func editableRoot(_ place: DerivedPlace) -> IndexRoot? {
+  private func editableRoot(_ place: DerivedAccess) -> IndexRoot? {
     place.root = place.root.map(place.heap.editable)
     return place.root.map(IndexRoot.init)
   }
@@ -190,7 +190,7 @@ final class Warnings {
   private static let countMax: Int = 100
   private var known: Set<String> = []
 
-  func log(_ text: String, at place: DerivedPlace) {
+  func log(_ text: String, at place: DerivedAccess) {
     guard known.count < Self.countMax, known.insert(text).inserted else { return }
     place.log(.warning, text + (known.count < Self.countMax ? "" : " Further warnings of this kind are not logged."))
   }

@@ -12,11 +12,11 @@ package struct IndexView {
 
   private enum Origin {
     /// The engine of a snapshot has no log.
-    case engine(DerivedPlace, hasLog: Bool)
+    case engine(DerivedAccess, hasLog: Bool)
     case snapshot(KeyReader, root: ValueBlock?)
   }
 
-  init(_ set: IndexSet, _ place: DerivedPlace, isSnapshot: Bool = false) {
+  init(_ set: IndexSet, _ place: DerivedAccess, isSnapshot: Bool = false) {
     self.set = set
     origin = .engine(place, hasLog: !isSnapshot)
   }

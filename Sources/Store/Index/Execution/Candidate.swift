@@ -26,7 +26,7 @@ package final class Candidate {
   @exclusivity(unchecked) private var knownFields: FieldValues?
   /// By the position of the field.
   @exclusivity(unchecked) private var learned: [Int: (values: ByteTable, lengths: Set<Int>)] = [:]
-  private let places: [FieldPlaces]
+  private let places: [FieldPositions]
 
   init(in view: IndexView, _ meter: QueryMeter) {
     self.view = view
@@ -96,7 +96,7 @@ package final class Candidate {
 
   /// nil if the postings cannot tell.
   private func hasPosting(of field: Int, needsEnd: Bool, where test: (RawBytes) -> Bool) -> Bool? {
-    guard let home: FieldPlaces.Home = places[field].home else { return nil }
+    guard let home: FieldPositions.Home = places[field].home else { return nil }
     let isArray: Bool = places[field].isArray
     var result: Bool? = false
     var count: Int = 0

@@ -33,7 +33,7 @@ package struct LuaInput {
 }
 
 /// The name of such a global, and where its value is once scripts cannot change globals.
-struct InputPlace {
+struct InputGlobal {
   let name: LuaValue
   var offset: UInt32 = 0
 }
@@ -178,7 +178,7 @@ extension LuaInterpreter {
     let key = try internName(name)
     // Its place is there from the start: setting it needs no memory.
     if cage.findString(cage.table(globals), key) == nil { try setNode(cage.table(globals), key, .none) }
-    inputs.append(InputPlace(name: key))
+    inputs.append(InputGlobal(name: key))
     return LuaInput(index: inputs.count - 1)
   }
 
@@ -187,7 +187,7 @@ extension LuaInterpreter {
   package mutating func setInput(_ input: LuaInput, _ value: LuaValue) { set(inputs[input.index], value) }
 
   @inline(__always)
-  private mutating func set(_ input: InputPlace, _ value: LuaValue) {
+  private mutating func set(_ input: InputGlobal, _ value: LuaValue) {
     if input.offset != 0 { cage.store(value, input.offset) } else { setUnprotected(input.name, value) }
   }
 

@@ -1,6 +1,6 @@
 /// Tells whether the variables that some kept functions share have changed. It only reads the heap, so the host may ask
 /// while a run pauses.
-package struct LuaStateWatch {
+package struct LuaStateTracker {
   /// Comparing more would hold up the host. Such a state always counts as changed.
   private static let valuesMax: Int = 100_000
 
@@ -70,7 +70,7 @@ package struct LuaStateWatch {
 
 extension LuaInterpreter {
   /// Call this between runs. The result is valid as long as the references are.
-  package mutating func watchState(of functions: [LuaReference]) -> LuaStateWatch {
-    LuaStateWatch(cage, floor: libraryEnd, roots: functions.map { self[$0] })
+  package mutating func watchState(of functions: [LuaReference]) -> LuaStateTracker {
+    LuaStateTracker(cage, floor: libraryEnd, roots: functions.map { self[$0] })
   }
 }

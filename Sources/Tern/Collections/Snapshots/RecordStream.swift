@@ -55,7 +55,9 @@ public struct RecordStream<Value: Record>: AsyncSequence, Sendable {
       let meter: CallMeter? = selection.collection.meter(.stream, site.file, site.line)
       defer { meter?.end() }
       var pager: SnapshotPager<Value> = try meter.run { try SnapshotPager(search, snapshot) }
-      if let meter, let places: PlaceTable = selection.collection.places { pager.payer = (meter.place, places.profile) }
+      if let meter, let places: CallSiteTable = selection.collection.places {
+        pager.payer = (meter.place, places.profile)
+      }
       return pager
     }
   }

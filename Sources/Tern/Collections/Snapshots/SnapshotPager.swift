@@ -20,7 +20,7 @@ struct SnapshotPager<Value: Record>: Sendable {
   /// Follows the size of the records.
   private var pageRecords: Int = 16
   /// Is charged for the pages. A loop may outlive its node, so it keeps the profile.
-  var payer: (place: CallPlace, profile: CallProfile)?
+  var payer: (place: CallSiteHandle, profile: CallProfile)?
 
   init(_ search: RecordSearch<Value>, _ snapshot: RecordSnapshot) throws {
     self.search = search
@@ -42,14 +42,14 @@ struct SnapshotPager<Value: Record>: Sendable {
 
   /// Empty after the last record.
   mutating func nextPage() throws -> [Value] {
-    let began: Int = CallPlace.now
+    let began: Int = CallSiteHandle.now
     defer { charge(since: began) }
     return try advance().map(search.record)
   }
 
   /// The next page as the lines of an export.
   mutating func nextLines() throws -> [[UInt8]] {
-    let began: Int = CallPlace.now
+    let began: Int = CallSiteHandle.now
     defer { charge(since: began) }
     let rows: [RecordRow] = try advance()
     var converter = RowConverter(search.schema)
@@ -72,9 +72,9 @@ struct SnapshotPager<Value: Record>: Sendable {
   }
 
   private func charge(since began: Int) {
-    guard let place: CallPlace = payer?.place else { return }
+    guard let place: CallSiteHandle = payer?.place else { return }
     _ = try? snapshot.search(search.schema) { search.charge(place, in: $0) }
-    place.noteRun(nanoseconds: CallPlace.now &- began)
+    place.noteRun(nanoseconds: CallSiteHandle.now &- began)
   }
 
   private func nextRows(in view: IndexView) throws -> [RecordRow]? {

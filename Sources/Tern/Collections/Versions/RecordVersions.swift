@@ -44,7 +44,7 @@ final class RecordVersions: Sendable {
   @inline(__always)
   func final(for db: borrowing Writer) -> Int {
     guard isReversible else { return current }
-    if let watch: KeyWatch = db.reader.direct.watch, !watch.dependencies.contains(key) {
+    if let watch: KeyTracker = db.reader.direct.watch, !watch.dependencies.contains(key) {
       watch.dependencies.append(key)
     }
     return final(in: db.database.engine)
@@ -67,7 +67,7 @@ extension NamedSchema {
 
 extension RecordSchema {
   /// A record in the new form would stop the queries of old instances, now or after a rollback.
-  func objection(toStoring entry: Entry, at place: DerivedPlace) -> String? {
+  func objection(toStoring entry: Entry, at place: DerivedAccess) -> String? {
     guard versions.isReversible, entry.type == .string, entry.stringCount <= DocumentLayout.documentBytesMax else {
       return nil
     }

@@ -7,7 +7,7 @@ package protocol CommandHost: AnyObject, Sendable {
   /// takes long.
   func running<Value>(_ command: String, _ body: () throws -> Value) throws -> Value
   /// Runs `body`, and checks whether its keys may be used together.
-  func checkingSlots<Value>(_ command: String, _ body: (KeyWatch?) throws -> Value) throws -> Value
+  func checkingSlots<Value>(_ command: String, _ body: (KeyTracker?) throws -> Value) throws -> Value
 }
 
 /// A command that may add a little while memory is full, because work that frees memory depends on it.
@@ -72,7 +72,7 @@ extension CustomCommand {
   /// - Parameter outer: notes the keys for the caller, who checks them.
   package func perform(
     in engine: Engine, database: Int, _ record: UnsafeMutablePointer<CommandRecord>, for host: some CommandHost,
-    watch outer: KeyWatch? = nil
+    watch outer: KeyTracker? = nil
   ) throws -> Output {
     let name = record.pointee.custom?.name ?? ""
     let started = engine.monotonicNanoseconds()
@@ -86,7 +86,7 @@ extension CustomCommand {
     }
     do {
       return try engine.runCustom(name, for: nil) {
-        func run(_ watch: KeyWatch?) throws -> Output {
+        func run(_ watch: KeyTracker?) throws -> Output {
           let db = try Writer(engine, database, coder: host.coder, watch: watch)
           return try host.running(name) { try runWithinMemory(db) }
         }

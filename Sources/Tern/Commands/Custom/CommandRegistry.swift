@@ -18,14 +18,14 @@ final class CommandRegistry: CommandHost {
   }
   private let procedures: Mutex<Procedures> = Mutex(Procedures())
   private let host: NodeHost
-  private let closures: ClosureWatch
+  private let closures: SlowCallLog
   package let coder: any ValueCoder
   let commits: NodeCommitDriver
   let types: TypeRegistry
   /// The record types whose indexes the engine has.
   let declaredRecords: Mutex<Set<ObjectIdentifier>> = Mutex([])
 
-  init(host: NodeHost, coder: any ValueCoder, closures: ClosureWatch) {
+  init(host: NodeHost, coder: any ValueCoder, closures: SlowCallLog) {
     self.host = host
     self.coder = coder
     self.closures = closures
@@ -96,7 +96,7 @@ final class CommandRegistry: CommandHost {
     return try found.get().pointer
   }
 
-  package func checkingSlots<Value>(_ command: String, _ body: (KeyWatch?) throws -> Value) throws -> Value {
+  package func checkingSlots<Value>(_ command: String, _ body: (KeyTracker?) throws -> Value) throws -> Value {
     try closures.checkingSlots(of: .command(command), body)
   }
 

@@ -7,8 +7,8 @@ internal import TernNode
 /// The attempts of a closure.
 ///
 /// On the leader, it runs on the real data. A follower rehearses it on its own data, and sends what it has read and
-/// written. An error of the closure is validated like a result, since it may come from old data. In a `KeyLine`, those
-/// data include the `PendingWrites` of the calls before it.
+/// written. An error of the closure is validated like a result, since it may come from old data. In a
+/// `ContendedKeyQueue`, those data include the `PendingWrites` of the calls before it.
 final class ClosureWrite {
   typealias Body = (borrowing Writer) throws -> Void
 
@@ -18,7 +18,7 @@ final class ClosureWrite {
   private let host: any CommitHost
   private let site: CallSite
   private var mayChain: Bool
-  /// See `LineHints.note`.
+  /// See `ContentionHints.note`.
   private var hasCompeted: Bool = false
   /// That of the last run.
   private var failure: (any Error)?
@@ -52,7 +52,7 @@ final class ClosureWrite {
     default: break
     }
     if let key: Bytes = hintedLine(for: call, driver) {
-      call.reads = ClosureReads(KeyWatch(), Footprint())
+      call.reads = ClosureReads(KeyTracker(), Footprint())
       return .line(key)
     }
     let request: CommitRequest?
@@ -60,7 +60,7 @@ final class ClosureWrite {
       request = try host.withNode(of: driver, at: site) { pump in
         let (leader, sender): (LeaderView, Int) = pump.observeLeader()
         guard leader.isHere || call.options.runsOnce else { return try rehearse(body, call, pump, for: leader.dialect) }
-        return try lead(body, call, pump, as: Turns.Name(sender: sender, claim: call.claimName))
+        return try lead(body, call, pump, as: Reservations.Name(sender: sender, claim: call.claimName))
       }
     } catch let error as TernError where error.passes(for: call.options) {
       return .pause(error.message)
@@ -76,8 +76,9 @@ final class ClosureWrite {
   }
 
   /// Runs the closure in a transaction that can be undone, and notes its error.
-  private func run(_ body: Body, _ call: CommitCall, _ pump: CommitPump, watch: inout KeyWatch?, _ growth: GrowthGuard?)
-  {
+  private func run(
+    _ body: Body, _ call: CommitCall, _ pump: CommitPump, watch: inout KeyTracker?, _ growth: GrowthGuard?
+  ) {
     let engine: Engine = pump.core.engine
     let start: Int = engine.effects.pendingBytes.count
     failure = nil
@@ -103,19 +104,20 @@ final class ClosureWrite {
 
   // MARK: this node leads
 
-  private func lead(_ body: Body, _ call: CommitCall, _ pump: CommitPump, as name: Turns.Name) throws -> CommitRequest?
+  private func lead(_ body: Body, _ call: CommitCall, _ pump: CommitPump, as name: Reservations.Name) throws
+    -> CommitRequest?
   {
     let (engine, referee): (Engine, Referee) = (pump.core.engine, Referee.of(pump.core))
     call.chains = false
     if let reason: String = pump.delay(call.options.durability, since: call.times.began) { return .pause(reason) }
-    if let pauser: Turns.Name = referee.turns.pauser?.name, pauser != name { return .send(CommitEntry(.turn)) }
+    if let pauser: Reservations.Name = referee.turns.pauser?.name, pauser != name { return .send(CommitEntry(.turn)) }
     var departure: Flight.Departure?
     let request: CommitRequest? = try pump.transact(call.options.durability) {
       let db = try Writer(engine, call.options.database, coder: pump.driver.coder)
       for use in usedIDs where try !referee.sequences.accepts(use, in: db) {
         return .send(CommitEntry(.ids([IDRequest(counter: use.counter, count: 1)])))
       }
-      var watch: KeyWatch?
+      var watch: KeyTracker?
       engine.beginHostTransaction(isUndoable: true)
       run(body, call, pump, watch: &watch, GrowthGuard(engine))
       if failure == nil, !call.options.runsOnce, let entry: CommitEntry = Self.turn(for: name, referee, engine) {
@@ -141,7 +143,7 @@ final class ClosureWrite {
   }
 
   /// An entry that waits for the keys that the closure has written; nil if no other call has claimed them.
-  private static func turn(for name: Turns.Name, _ referee: Referee, _ engine: Engine) -> CommitEntry? {
+  private static func turn(for name: Reservations.Name, _ referee: Referee, _ engine: Engine) -> CommitEntry? {
     guard !referee.turns.isEmpty else { return nil }
     let keys: [Bytes] = referee.changedKeys(of: engine.effects.pendingBytes)
     guard let key: Bytes = referee.turns.reserved(among: keys, for: name) else { return nil }
@@ -167,7 +169,7 @@ final class ClosureWrite {
     if dialect != .batches { mayChain = false }
     var pending: PendingWrites? = mayChain ? call.pendingWrites.take() : nil
     ids?.beginRun(on: pump.core, after: pending?.guessedIDs ?? [:])
-    var watch: KeyWatch? = KeyWatch()
+    var watch: KeyTracker? = KeyTracker()
     watch?.ranges = RangeReads()
     watch?.ids = dialect == .batches ? ids : nil
     let database: TernEngine.Database = db.database

@@ -20,7 +20,7 @@ package protocol CommitHost: Sendable {
   /// - Parameter site: the program's closure that runs meanwhile
   func withNode(of driver: any CommitDriver, at site: CallSite?, _ body: (CommitPump) throws -> CommitRequest?) throws
     -> CommitRequest?
-  func checkingSlots<Value>(at site: CallSite, _ body: (KeyWatch?) throws -> Value) throws -> Value
+  func checkingSlots<Value>(at site: CallSite, _ body: (KeyTracker?) throws -> Value) throws -> Value
 }
 
 extension CommitHost {

@@ -47,7 +47,7 @@ extension Leader: CommitHost {
     return request
   }
 
-  package func checkingSlots<Value>(at site: CallSite, _ body: (KeyWatch?) throws -> Value) throws -> Value {
+  package func checkingSlots<Value>(at site: CallSite, _ body: (KeyTracker?) throws -> Value) throws -> Value {
     try node.closures.checkingSlots(of: .closure(site), body)
   }
 }

@@ -12,7 +12,7 @@ extension Footprint {
   /// Returns false if conditions cannot express what the closure has seen.
   ///
   /// - Parameter database: as it was before the rehearsal, like the footprint
-  mutating func rebase(onto pending: PendingWrites, _ watch: KeyWatch, in database: TernEngine.Database) -> Bool {
+  mutating func rebase(onto pending: PendingWrites, _ watch: KeyTracker, in database: TernEngine.Database) -> Bool {
     guard pending.admits(ClosureReads(watch, self)) else { return false }
     var seen: [Bytes] = watch.keys + watch.references
     for index in regions.indices {

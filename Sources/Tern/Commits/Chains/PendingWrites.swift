@@ -1,6 +1,7 @@
 internal import TernEngine
 
-/// The values that entries of a `KeyLine` leave if the leader applies them. The next closure is rehearsed on these.
+/// The values that entries of a `ContendedKeyQueue` leave if the leader applies them. The next closure is rehearsed on
+/// these.
 ///
 /// They are only a prediction. Each one that the closure sees becomes a condition of its entry (`Footprint.rebase`), so
 /// the leader needs no knowledge of the chain, and a predecessor that fails only causes a conflict. Conditions can only

@@ -54,7 +54,7 @@ package final class CommitEntry {
   var asksForIDs: Bool { if case .ids = work { true } else { false } }
 }
 
-/// What an entry asks of `Turns` if it has a conflict.
+/// What an entry asks of `Reservations` if it has a conflict.
 struct Claim {
   enum Level: Int {
     case nothing

@@ -41,7 +41,7 @@ struct Footprint {
   init() {}
 
   /// The engine must be as it was before the rehearsal.
-  init(_ watch: KeyWatch, in db: borrowing Reader, at position: HistoryPosition) {
+  init(_ watch: KeyTracker, in db: borrowing Reader, at position: HistoryPosition) {
     rehearsal = (position, db.unixMilliseconds)
     keys.reserveCapacity(watch.keys.count)
     for key in watch.keys {

@@ -28,14 +28,14 @@ package final class ReplicatedOnceIDs: KeyFollower, @unchecked Sendable {
   package var isStored: Bool { false }
   package var valueType: any HeapValue.Type { Placeholder.self }
 
-  package func follow(_ key: UnsafeRawBufferPointer, at place: DerivedPlace) {
+  package func follow(_ key: UnsafeRawBufferPointer, at place: DerivedAccess) {
     guard let expiry: Int64 = place.entry(key)?.expiry else { return }
     CommitMemory.of(core).onceIDs.note(Bytes(Array(key)), database: 0, milliseconds: expiry &- place.now, on: core)
   }
 
   package func keysWereReplaced() {}
 
-  package func build(at place: DerivedPlace) -> Bool {
+  package func build(at place: DerivedAccess) -> Bool {
     if place.root == nil { place.root = place.heap.allocate(8) }
     return false
   }

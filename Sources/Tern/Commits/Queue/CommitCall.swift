@@ -97,7 +97,7 @@ package final class CommitCall: @unchecked Sendable {
   @exclusivity(unchecked) var obstacle: Obstacle = .unavailable("this node is busy")
   /// `earlyRuns` anticipate a conflict, as in `CommitQueue.rerunAfterChanges`.
   @exclusivity(unchecked) var counts: (conflicts: Int, earlyRuns: Int, pauses: Int) = (0, 0, 0)
-  /// The key whose `KeyLine` it joins for each attempt.
+  /// The key whose `ContendedKeyQueue` it joins for each attempt.
   @exclusivity(unchecked) var line: Bytes?
   /// It can build on the entry before it, and the next call on its own.
   @exclusivity(unchecked) var chains: Bool = false

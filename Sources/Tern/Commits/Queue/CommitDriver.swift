@@ -37,7 +37,7 @@ package final class CommitState: @unchecked Sendable {
   fileprivate let lock: HostLock = HostLock()
   @exclusivity(unchecked) fileprivate var queue: CommitQueue
   package let openOutcomes: OpenOutcomes = OpenOutcomes()
-  let lineHints: Mutex<LineHints> = Mutex(LineHints())
+  let lineHints: Mutex<ContentionHints> = Mutex(ContentionHints())
 
   /// - Parameter name: no other process may have it, now or later
   package init(name: String) { queue = CommitQueue(name: name) }

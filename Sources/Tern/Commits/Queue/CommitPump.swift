@@ -49,7 +49,7 @@ package struct CommitPump {
       return (departures, queue.leader)
     }
     for departure in departures {
-      switch obstacle.map(NodeCore.LeaderPlace.unknown) ?? leader.place {
+      switch obstacle.map(NodeCore.LeaderAddress.unknown) ?? leader.place {
       case .here: judge(departure)
       case .at(let host, let port): send(departure, to: ServerAddress(host: host, port: port), leader)
       case .unknown(let reason): driver.receive(.notTaken(reason), for: departure.flight)

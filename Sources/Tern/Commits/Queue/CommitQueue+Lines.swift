@@ -1,6 +1,6 @@
 internal import TernQuorum
 
-/// Moves calls through their `KeyLine`.
+/// Moves calls through their `ContendedKeyQueue`.
 extension CommitQueue {
   /// Bounds the tasks that are woken at a time. Otherwise thousands of them would make the next one late.
   private static let wakeupsMax: Int = 256
@@ -10,7 +10,7 @@ extension CommitQueue {
     guard lines[key] == nil, !isClosed else { return false }
     call.line = key
     call.chains = true
-    lines[key] = KeyLine(key, holder: call)
+    lines[key] = ContendedKeyQueue(key, holder: call)
     return true
   }
 
@@ -41,8 +41,8 @@ extension CommitQueue {
   /// Returns false if the call has no line.
   mutating func joinLine(_ call: CommitCall) -> Bool {
     guard let key: Bytes = call.line else { return false }
-    let known: KeyLine? = lines[key]
-    let line: KeyLine = known ?? KeyLine(key, holder: nil)
+    let known: ContendedKeyQueue? = lines[key]
+    let line: ContendedKeyQueue = known ?? ContendedKeyQueue(key, holder: nil)
     if known == nil { lines[key] = line }
     call.stage = .inLine
     if line.holder === call {
@@ -60,7 +60,7 @@ extension CommitQueue {
 
   /// The woken task of the call has arrived. It takes the line, waits again, or has missed its deadline.
   mutating func enterLine(_ call: CommitCall) {
-    guard let key: Bytes = call.line, let line: KeyLine = lines[key] else { return }
+    guard let key: Bytes = call.line, let line: ContendedKeyQueue = lines[key] else { return }
     if line.invited === call {
       line.invited = nil
       line.dueTime = nil
@@ -85,7 +85,9 @@ extension CommitQueue {
 
   /// Adds the call's entry to the chain. Returns false if the call holds no line.
   mutating func passLine(from call: CommitCall) -> Bool {
-    guard let key: Bytes = call.line, let line: KeyLine = lines[key], line.holder === call else { return false }
+    guard let key: Bytes = call.line, let line: ContendedKeyQueue = lines[key], line.holder === call else {
+      return false
+    }
     line.holder = nil
     if line.isHolderStale {
       call.stage = .inLine
@@ -102,7 +104,7 @@ extension CommitQueue {
   /// would only tell them of their conflict, while all others wait for that round trip.
   mutating func rerunAfterChanges(logEnd: Int64, _ valueHash: (Bytes, _ database: Int) -> Int64?) {
     for call in paused {
-      guard case .paused = call.stage, let key: Bytes = call.line, let line: KeyLine = lines[key],
+      guard case .paused = call.stage, let key: Bytes = call.line, let line: ContendedKeyQueue = lines[key],
         let (value, offset) = line.awaited,
         logEnd > offset, valueHash(key, call.options.database) != value
       else { continue }
@@ -116,7 +118,7 @@ extension CommitQueue {
   }
 
   mutating func leaveLine(_ call: CommitCall) {
-    guard let key: Bytes = call.line, let line: KeyLine = lines[key] else { return }
+    guard let key: Bytes = call.line, let line: ContendedKeyQueue = lines[key] else { return }
     if line.holder === call {
       line.holder = nil
     } else if let index: Int = line.group.firstIndex(where: { $0 === call }) {
@@ -147,7 +149,7 @@ extension CommitQueue {
     }
   }
 
-  private mutating func wakeWaiting(in line: KeyLine) {
+  private mutating func wakeWaiting(in line: ContendedKeyQueue) {
     for _ in 0..<Self.wakeupsMax {
       guard let next: CommitCall = line.takeNext(if: { _ in true }) else { return }
       line.expectedCount += 1
@@ -162,7 +164,7 @@ extension CommitQueue {
   }
 
   /// A line with a turn waits longer, since a call that misses it has another conflict.
-  private mutating func expectTasks(in line: KeyLine, like call: CommitCall) {
+  private mutating func expectTasks(in line: ContendedKeyQueue, like call: CommitCall) {
     let time: Int64 =
       now
       + (turns.isGranted(to: call) || call.isInLine && call.task.wasOvertaken
@@ -171,7 +173,7 @@ extension CommitQueue {
     turns.review(by: time)
   }
 
-  private mutating func advance(_ line: KeyLine) {
+  private mutating func advance(_ line: ContendedKeyQueue) {
     guard line.holder == nil else { return }
     if line.group.isEmpty {
       if line.built.isEmpty {
@@ -194,10 +196,10 @@ extension CommitQueue {
     // The leader ends a turn after one group, so that group includes the late tasks that are just arriving.
     let expectsMore: Bool =
       line.invited != nil || line.expectedCount > 0 && line.dueTime != nil && turns.isGranted(to: first)
-    guard line.built.count >= KeyLine.groupMax || !expectsMore else { return }
+    guard line.built.count >= ContendedKeyQueue.groupMax || !expectsMore else { return }
     swap(&line.group, &line.built)
-    if line.group.count > KeyLine.groupMax {
-      line.built += line.group[KeyLine.groupMax...]
+    if line.group.count > ContendedKeyQueue.groupMax {
+      line.built += line.group[ContendedKeyQueue.groupMax...]
       line.group.removeLast(line.built.count)
     }
     invariant(line.group.allSatisfy { $0.isReady }, "a group has only calls whose entries wait for a batch")

@@ -28,9 +28,9 @@ package struct CommitQueue {
 
   var leader: LeaderView = LeaderView()
   private(set) var calls: CallTable = CallTable()
-  var lines: [Bytes: KeyLine] = [:]
+  var lines: [Bytes: ContendedKeyQueue] = [:]
   var ready: [CommitCall] = []
-  var turns: HeldTurns = HeldTurns()
+  var turns: HeldReservations = HeldReservations()
   private(set) var paused: [CommitCall] = []
   private var awaitingLock: LockWaiters = LockWaiters()
   var catchingUp: [CommitCall] = []

@@ -27,7 +27,7 @@ package enum Dialect: Sendable {
 struct LeaderView {
   private static let denialMilliseconds: Int64 = 2000
 
-  private(set) var place: NodeCore.LeaderPlace = .unknown("there is no leader")
+  private(set) var place: NodeCore.LeaderAddress = .unknown("there is no leader")
   /// `NodeCore.streamLink`, which also changes when a leader restarts at the same address.
   private(set) var link: Int = -1
   private(set) var hasQuorum: Bool = false

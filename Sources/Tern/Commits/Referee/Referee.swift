@@ -12,7 +12,7 @@ final class Referee {
   /// One of them changes whenever the node has followed another, or has got other data.
   private let leadership: (history: Int, link: Int)
   private let journal: ChangeJournal
-  let turns: Turns
+  let turns: Reservations
   let sequences: Sequences
   /// For the entries of the leader's own program.
   let session: Session = NestedCommands.programSession()
@@ -27,7 +27,7 @@ final class Referee {
     self.core = core
     leadership = (core.historyHash, core.streamLink)
     journal = ChangeJournal(core)
-    turns = Turns(core.engine)
+    turns = Reservations(core.engine)
     let term: Int = Bytes("\(core.runID) \(core.streamLink) \(core.position.replid)").stableHash
     sequences = Sequences(term: term, on: core)
   }
@@ -79,7 +79,7 @@ final class Referee {
     sequences.beginBatch(batch.entries)
     verdicts.reserveCapacity(batch.entries.count)
     for (index, entry) in batch.entries.enumerated() {
-      let name = Turns.Name(sender: batch.sender, claim: entry.claim.name)
+      let name = Reservations.Name(sender: batch.sender, claim: entry.claim.name)
       // It builds on the entry before it. Its condition could hold by chance, and it would then use up that entry's
       // turn.
       if let last: Verdict = verdicts.last, last.isObstacle, batch.entries[index - 1].claim.name == entry.claim.name {
@@ -100,10 +100,12 @@ final class Referee {
     return (verdicts, hasWritten)
   }
 
-  private func judge(_ entry: CommitEntry, as name: Turns.Name, _ commands: NestedCommands, in db: borrowing Writer)
+  private func judge(
+    _ entry: CommitEntry, as name: Reservations.Name, _ commands: NestedCommands, in db: borrowing Writer
+  )
     throws -> Verdict
   {
-    if let pauser: Turns.Name = turns.pauser?.name, pauser != name, !entry.isEmpty { return .wait("") }
+    if let pauser: Reservations.Name = turns.pauser?.name, pauser != name, !entry.isEmpty { return .wait("") }
     if case .ids(let requests) = entry.work {
       var ids: [Int] = []
       for request in requests {
@@ -143,7 +145,7 @@ final class Referee {
 
   // MARK: conflicts and turns
 
-  private func obstacle(to entry: CommitEntry, as name: Turns.Name, in db: borrowing Reader) -> Verdict? {
+  private func obstacle(to entry: CommitEntry, as name: Reservations.Name, in db: borrowing Reader) -> Verdict? {
     var conflict: Bytes? = ""
     var written: [Bytes] = []
     if case .turn = entry.work {

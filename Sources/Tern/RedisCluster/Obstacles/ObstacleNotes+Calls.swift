@@ -75,7 +75,7 @@ extension ObstacleNotes {
   // MARK: closures and commands
 
   /// A closure or a custom command has run.
-  func note(_ watch: KeyWatch, of origin: SlotCheck.Origin) {
+  func note(_ watch: KeyTracker, of origin: SlotCheck.Origin) {
     let conflict: (Bytes, Bytes)? = watch.obstacle == nil && !watch.isExempt ? watch.conflict : nil
     var obstacle: (reason: String, isAboutSlots: Bool)? = watch.obstacle
     if let (first, second) = conflict { obstacle = (TernError.severalSlots(first.array, second.array).message, true) }
@@ -121,7 +121,7 @@ extension ObstacleNotes {
   func watchScript(_ script: KeyspaceRequest, in engine: Engine, _ run: () -> Void) {
     let (named, spec): ([[UInt8]], CommandSpec?) = script.keys(in: engine.table)
     guard spec?.flags.contains(.runsScript) == true else { return run() }
-    let watch = KeyWatch(.slotCheck)
+    let watch = KeyTracker(.slotCheck)
     for key in named { key.withUnsafeBytes { watch.note($0) } }
     engine.scripting.onCommand = { call in
       for key in KeyReference.find(call.command.pointee.spec, call.arguments, call.count) {

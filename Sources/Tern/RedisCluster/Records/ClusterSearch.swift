@@ -44,7 +44,7 @@ struct ClusterSearch<Value: Record>: Sendable {
   func count() async throws -> Int {
     let plan: Plan = search.plan(limit: .max, isOrdered: false, in: nil)
     // The entries of an evicted record stay, so only its value shows that it is gone.
-    let policy: EvictionWatch.Policy = await records.cluster.eviction.policy(of: records.cluster)
+    let policy: EvictionPolicyCache.Policy = await records.cluster.eviction.policy(of: records.cluster)
     if plan.isExact, !plan.mayRepeat, policy != .evictsAny {
       let readings: [ClusterRecords.Reading] = try await read(plan.sources, .count, limit: nil, in: buckets)
       // The records that this version cannot read are among the ids.

@@ -8,7 +8,7 @@ internal import TernSharding
 /// An index lacks its seal if it is new, was evicted or deleted, or comes from an earlier release. Only a search of all
 /// keys can tell such an index from that of an empty bucket. One search serves all buckets of a collection.
 struct IndexRecovery {
-  /// Among the cluster's `SlotTurns`, where slots have the numbers from 0.
+  /// Among the cluster's `SlotLocks`, where slots have the numbers from 0.
   private static let turn: Int = -2
 
   let records: ClusterRecords

@@ -7,7 +7,7 @@ internal import TernSharding
 
 /// What one run of a closure has seen and done.
 struct RunRecord {
-  let watch: KeyWatch
+  let watch: KeyTracker
   let coverage: CopyCoverage
   /// As in `SlotCommit`: commands that give the same result anywhere, except for those about records.
   fileprivate(set) var effects: [[[UInt8]]] = []
@@ -66,7 +66,7 @@ final class ClosureRunner: Sendable {
     let core = scratch.core
     try Self.prepare(core, for: coverage, now: now)
     _ = core.readFeed(scratch.feed, limit: .max)
-    let watch = KeyWatch(coverage)
+    let watch = KeyTracker(coverage)
     watch.isRedisCluster = isRedisCluster
     let result = Result {
       try core.transact(writes: true, isUndoable: true, now: now) { engine in
@@ -128,7 +128,7 @@ final class ClosureRunner: Sendable {
       let string: [UInt8]? = entry?.type == .string ? entry?.withStringBytes { Array("s".utf8) + $0 } : nil
       run.changed[key.name] = SlotCommit.State(bytes: string ?? [], expiry: entry.map { $0.expiry ?? -1 } ?? -2)
     }
-    let watch: KeyWatch = run.watch
+    let watch: KeyTracker = run.watch
     effects.removeAll { effect in effect.changed.contains { watch.isIndexed(Bytes($0.name)) } }
     if effects.contains(where: { $0.words.count > KeyCopier.partWordsMax }) {
       // A script cannot pass so many words to one command, so it writes the whole values instead.

@@ -25,7 +25,7 @@ struct ClusterTransaction {
   private var now: Int64?
   /// The slot whose turn it has taken, and may have lost since.
   private var turn: Int?
-  private let holder: TurnHolder = TurnHolder()
+  private let holder: SlotLockHolder = SlotLockHolder()
   private var conflicts: Int = 0
 
   static nonisolated(nonsending) func perform<Value>(
@@ -41,7 +41,7 @@ struct ClusterTransaction {
     caller: isolated (any Actor)? = #isolation, _ body: (borrowing Writer) throws -> Value
   ) async throws -> Value {
     var transaction: ClusterTransaction = ClusterTransaction(cluster: cluster, end: cluster.deadline(after: limit))
-    return try await TurnHolder.$current.withValue(transaction.holder) {
+    return try await SlotLockHolder.$current.withValue(transaction.holder) {
       // A closure runs on the actor that it captures.
       _ = caller
       do { return try await transaction.run(after: &lost, body) } catch is MustLeavePool {}
@@ -131,7 +131,7 @@ struct ClusterTransaction {
     let attempt: SlotAttempt = try SlotAttempt(run, copies, locations, isQuestion: isQuestion, on: cluster)
     if turn == nil, let slot: Int = attempt.slot {
       if !cluster.turns.take(slot, for: holder) {
-        if SlotTurns.isTaskInPool { throw MustLeavePool() }
+        if SlotLocks.isTaskInPool { throw MustLeavePool() }
         try await cluster.turns.begin(slot, for: holder, within: end - cluster.uptime, watchedBy: cluster.client)
       }
       turn = slot

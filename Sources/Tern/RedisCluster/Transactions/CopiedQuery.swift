@@ -78,7 +78,7 @@ struct CopiedQuery<Value: Record> {
 /// `SlotCheck` finds.
 extension Reader {
   /// nil on a node that does not check slots.
-  var slotWatch: KeyWatch? { direct.watch.flatMap { $0.purpose == .footprint ? nil : $0 } }
+  var slotWatch: KeyTracker? { direct.watch.flatMap { $0.purpose == .footprint ? nil : $0 } }
 
   /// Tells the watch that the key is that of a record.
   borrowing func note(record key: Bytes, _ schema: any PlacedSchema) {
@@ -87,7 +87,7 @@ extension Reader {
 
   /// The same, for a record whose existence the closure will learn.
   borrowing func require(record key: Bytes, _ schema: any PlacedSchema) throws(TernError) {
-    guard let watch: KeyWatch = slotWatch else { return }
+    guard let watch: KeyTracker = slotWatch else { return }
     note(record: key, schema)
     try watch.require(key)
   }
@@ -95,7 +95,7 @@ extension Reader {
   /// Comes before each query. Returns the number of matches that are not among the copies: see `CopiedQuery`.
   @discardableResult
   borrowing func cover<Value>(_ search: RecordSearch<Value>, _ needed: RowsNeeded) throws -> Int {
-    guard let watch: KeyWatch = slotWatch, !watch.isExempt else { return 0 }
+    guard let watch: KeyTracker = slotWatch, !watch.isExempt else { return 0 }
     let placement = RecordPlacement(search.schema, isRedisCluster: watch.isRedisCluster)
     let buckets: [Int] = search.buckets(in: placement)
     guard buckets.count <= 1 else {
@@ -120,7 +120,7 @@ extension Reader {
 
   /// The same for the records that a new or changed one refers to. A reference that stays the same is not checked.
   borrowing func coverTargets<Value>(of record: Value, old: Value?, _ schema: RecordSchema<Value>) throws {
-    guard let watch: KeyWatch = slotWatch else { return }
+    guard let watch: KeyTracker = slotWatch else { return }
     for reference in schema.references {
       guard let key: Bytes = try reference.key(record), !reference.isSame(key, try old.flatMap(reference.key)) else {
         continue
@@ -136,7 +136,7 @@ extension Reader {
 
   /// The same for the records that refer to one which is being removed. They must be in its slot.
   borrowing func cover<Value>(_ search: RecordSearch<Value>, referringTo target: RecordAddress) throws {
-    guard let watch: KeyWatch = slotWatch else { return }
+    guard let watch: KeyTracker = slotWatch else { return }
     guard let coverage: CopyCoverage = watch.coverage else {
       if watch.isRedisCluster, let obstacle: String = search.schema.clusterObstacle {
         watch.note(obstacle: obstacle, isAboutSlots: true)

@@ -7,12 +7,12 @@ struct RecordLocations {
   /// The buckets of records whose ids do not tell them; nil for one that does not exist.
   var buckets: [Bytes: Int?] = [:]
 
-  func collection(of key: Bytes, in watch: KeyWatch) -> ClusterRecords? {
+  func collection(of key: Bytes, in watch: KeyTracker) -> ClusterRecords? {
     watch.records[key].flatMap { collections[ObjectIdentifier($0.schema)] }
   }
 
   /// Looks for those of the keys that belong to partitioned collections. Returns the records that it has found.
-  nonisolated(nonsending) mutating func locate(_ keys: [Bytes], in watch: KeyWatch, until end: Duration) async throws
+  nonisolated(nonsending) mutating func locate(_ keys: [Bytes], in watch: KeyTracker, until end: Duration) async throws
     -> SlotCopies.States
   {
     var wanted: [(key: Bytes, records: ClusterRecords)] = []

@@ -137,7 +137,7 @@ struct SlotAttempt {
 
   /// A record that was found nowhere must not appear in the closure's bucket. One that appears in another comes after
   /// this transaction.
-  private mutating func guardAbsentRecords(of watch: KeyWatch, _ locations: RecordLocations) {
+  private mutating func guardAbsentRecords(of watch: KeyTracker, _ locations: RecordLocations) {
     guard let bucket: Int = slot.flatMap(Bucket.inSlot) else { return }
     let guarded: Set<SlotCommit.Place> = Set(places)
     for key in watch.keys where locations.buckets[key] == .some(nil) {

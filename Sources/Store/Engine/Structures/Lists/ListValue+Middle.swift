@@ -1,14 +1,14 @@
 /// Edits anywhere in a list.
 extension ListValue {
   /// Which of a tree list's chunks.
-  enum ChunkPlace {
+  enum ChunkPosition {
     case head
     case tail
     case tree(TreePosition)
   }
 
   /// The chunk that holds `index`, and the index of its first element.
-  private func locate(_ index: Int) -> (place: ChunkPlace, chunk: ListChunk, first: Int)? {
+  private func locate(_ index: Int) -> (place: ChunkPosition, chunk: ListChunk, first: Int)? {
     let root = ListRoot(block)
     guard index >= 0, index < root.count else { return nil }
     guard let head = root.head else { return (.tail, root.tail, 0) }
@@ -105,7 +105,7 @@ extension ListValue {
   }
 
   /// Replaces a chunk, which was discarded or is one of the new ones. The caller updates the root's count.
-  private func put(_ pieces: [ListChunk], at place: ChunkPlace, _ root: ListRoot) {
+  private func put(_ pieces: [ListChunk], at place: ChunkPosition, _ root: ListRoot) {
     guard let first = pieces.first, let last = pieces.last else { return remove(place, root) }
     switch place {
     case .head:
@@ -132,7 +132,7 @@ extension ListValue {
   }
 
   /// Removes a chunk without elements, whose block was freed.
-  private func remove(_ place: ChunkPlace, _ root: ListRoot) {
+  private func remove(_ place: ChunkPosition, _ root: ListRoot) {
     switch place {
     case .head:
       root.head = ListChunk.create(heap, capacity: 0, growing: .right)

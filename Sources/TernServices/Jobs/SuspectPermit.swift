@@ -6,7 +6,7 @@ package import Tern
 ///
 /// From `granted` to `over`, the worker holds a lock that all queues share. The lock of a dead process outlasts the
 /// detection of that failure, so its next holder knows whether the cluster can lose another instance.
-package struct SuspectTurn: Sendable {
+package struct SuspectPermit: Sendable {
   package static let lock: Bytes = "tern:suspect"
   /// For leading tasks, while a long job holds the first.
   static let secondLock: Bytes = "tern:suspect:task"

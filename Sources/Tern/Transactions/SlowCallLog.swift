@@ -5,7 +5,7 @@ import TernEngine
 
 /// Logs closures that hold the node's lock for long and so block every connection, and other slow calls. A place is
 /// logged again when it has become much worse.
-final class ClosureWatch: Sendable {
+final class SlowCallLog: Sendable {
   let limitNanoseconds: Int64
   let logger: Logger?
   /// Whether closures may use keys of several slots.
@@ -146,7 +146,7 @@ final class ClosureWatch: Sendable {
   /// node.
   func tell(_ violation: SlotViolation) {
     guard let logger,
-      known.withLock({ $0.count < ClosureWatch.placesMax && $0.insert("slots:" + violation.id).inserted })
+      known.withLock({ $0.count < SlowCallLog.placesMax && $0.insert("slots:" + violation.id).inserted })
     else { return }
     BackgroundThread.run { logger.warning("\(violation.message)") }
   }

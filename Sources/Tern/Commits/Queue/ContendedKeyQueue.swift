@@ -10,7 +10,7 @@
 ///
 /// Only a running task holds the line. If the invited one is late, the waiting ones are woken too, and take the line as
 /// they arrive.
-final class KeyLine {
+final class ContendedKeyQueue {
   static let groupMax: Int = 64
 
   let key: Bytes

@@ -8,8 +8,8 @@ package enum CallKind: UInt8, Sendable {
   case read, write, transaction, command
 }
 
-/// The calling thread's way to one row of a `PlaceTable`. It is valid as long as the table's `CallProfile`.
-struct CallPlace: @unchecked Sendable {
+/// The calling thread's way to one row of a `CallSiteTable`. It is valid as long as the table's `CallProfile`.
+struct CallSiteHandle: @unchecked Sendable {
   /// Times are nanoseconds.
   enum Counter: Int, CaseIterable {
     case calls, reruns, time, waited, slowest, decoded, returned, scans
@@ -23,7 +23,7 @@ struct CallPlace: @unchecked Sendable {
   /// Beyond this mean, every call is timed.
   private static var briefNanosecondsMax: Int { 1 << 19 }
 
-  let row: Unmanaged<PlaceRow>
+  let row: Unmanaged<CallSiteRow>
   let counters: UnsafeMutablePointer<Atomic<Int>>
 
   @inline(__always)

@@ -17,7 +17,7 @@ package struct LeaseMark: Codable, Hashable, Sendable {
 /// when it has not been able to renew for one lease, by its own steady clock. Others take over when they have seen
 /// nothing change for `expiryFactor` leases, by theirs. As they began to look after the last renewal was sent, the
 /// holder has given up first, unless its clock is a fifth slower.
-package struct LeaseWatch: Sendable {
+package struct LeaseTimer: Sendable {
   private struct Sight {
     var mark: LeaseMark
     var since: Duration
@@ -44,8 +44,8 @@ package struct LeaseWatch: Sendable {
 }
 
 /// Shared by all tasks of a program, so that a task that asks only occasionally still notices an expired lease.
-final class LeaseWatches: Sendable {
-  private let watch = Mutex(LeaseWatch())
+final class LeaseTimers: Sendable {
+  private let watch = Mutex(LeaseTimer())
 
   func isAbandoned(_ name: Bytes, _ mark: LeaseMark, lease: Duration, at now: Duration) -> Bool {
     watch.withLock { $0.isAbandoned(name, mark, lease: lease, at: now) }

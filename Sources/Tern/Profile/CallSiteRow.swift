@@ -2,12 +2,12 @@ internal import Synchronization
 
 /// The figures of one kind of call at one place. Threads count in different lanes, so that they rarely share a cache
 /// line.
-final class PlaceRow: @unchecked Sendable {
+final class CallSiteRow: @unchecked Sendable {
   private static var laneBits: Int { 4 }
   private static var laneWords: Int { 16 }
   private static var wordCount: Int { laneWords << laneBits }
 
-  let key: PlaceTable.Key
+  let key: CallSiteTable.Key
   /// `Shop/Orders.swift:12`
   let place: String
   let kind: CallKind?
@@ -20,7 +20,7 @@ final class PlaceRow: @unchecked Sendable {
   private let lanes: UnsafeMutablePointer<Atomic<Int>>
   private weak var profile: CallProfile?
 
-  init(_ key: PlaceTable.Key, place: String, kind: CallKind?, subject: String, in profile: CallProfile) {
+  init(_ key: CallSiteTable.Key, place: String, kind: CallKind?, subject: String, in profile: CallProfile) {
     self.key = key
     self.place = place
     self.kind = kind
@@ -37,12 +37,12 @@ final class PlaceRow: @unchecked Sendable {
   var call: String { (kind.map { "\($0)" } ?? "any") + (subject.isEmpty ? "" : " " + subject) }
 
   @inline(__always)
-  func lane(of thread: UInt) -> CallPlace {
+  func lane(of thread: UInt) -> CallSiteHandle {
     let lane = Int(truncatingIfNeeded: (UInt64(thread) &* 0x9E37_79B9_7F4A_7C15) >> (64 - Self.laneBits))
-    return CallPlace(row: .passUnretained(self), counters: lanes + lane &* Self.laneWords)
+    return CallSiteHandle(row: .passUnretained(self), counters: lanes + lane &* Self.laneWords)
   }
 
-  func total(_ counter: CallPlace.Counter) -> Int {
+  func total(_ counter: CallSiteHandle.Counter) -> Int {
     stride(from: counter.rawValue, to: Self.wordCount, by: Self.laneWords).reduce(0) { total, word in
       let value: Int = lanes[word].load(ordering: .relaxed)
       return counter == .slowest ? max(total, value) : total &+ value

@@ -1,6 +1,6 @@
 /// A store, and what this process has learnt about it. A listing alone is not enough: it may be late, and it shows cut
 /// uploads.
-package final class BackupPlace {
+package final class KnownBackupStore {
   /// What an intact object other than a part says about its writer.
   struct Proof {
     let origin: BackupOrigin

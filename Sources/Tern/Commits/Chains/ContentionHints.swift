@@ -1,7 +1,7 @@
-/// The places in the program whose closures all compete for the same key. They join its `KeyLine` before their first
-/// run, which would otherwise only serve to find that key. A wrong hint costs time, and nothing else. Times are steady
-/// milliseconds.
-struct LineHints {
+/// The places in the program whose closures all compete for the same key. They join its `ContendedKeyQueue` before
+/// their first run, which would otherwise only serve to find that key. A wrong hint costs time, and nothing else. Times
+/// are steady milliseconds.
+struct ContentionHints {
   private struct Place: Hashable {
     let file: UInt
     let line: UInt

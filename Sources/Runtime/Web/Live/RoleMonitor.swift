@@ -1,5 +1,5 @@
 /// Notices within a tenth of a second when a node's role, its primary or the connection to it changes.
-struct RoleWatch: Sendable {
+struct RoleMonitor: Sendable {
   struct State: Equatable, Sendable {
     var isReplica: Bool
     var isConnected: Bool
@@ -60,7 +60,7 @@ struct RoleWatch: Sendable {
   private func primary(_ state: State) -> String? { state.isReplica ? state.primary : own }
 }
 
-extension RoleWatch.Change {
+extension RoleMonitor.Change {
   /// For the list of events.
   var event: (text: String, isWarning: Bool) {
     switch self {

@@ -3,7 +3,7 @@ package import TernNode
 
 /// The position of a leader that has no relay, such as a Redis: at least everything that it had acknowledged when it
 /// was asked.
-package struct LeaderSight: Hashable, Sendable {
+package struct LeaderPosition: Hashable, Sendable {
   let position: HistoryPosition
   /// The history that the leader's continues, and up to where.
   let former: HistoryPosition?

@@ -2,7 +2,7 @@ internal import Synchronization
 
 /// Tasks that wait for the same elements, in order of arrival. Only the first of a line asks the leader, so that one
 /// new element does not cause a request from each task.
-final class WaitingLines: Sendable {
+final class WaiterQueues: Sendable {
   /// A task's place. Its signal is set when it is the first.
   final class Place: Sendable {
     fileprivate let line: [Bytes]?

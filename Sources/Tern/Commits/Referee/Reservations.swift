@@ -6,7 +6,7 @@ internal import TernEngine
 /// A follower's attempt takes a round trip, so a busy leader would always win. A call that has had a conflict therefore
 /// claims the keys that it reads, and other entries wait before they write them. The keys of clients' scripts and of
 /// custom commands are not known in advance. So after further conflicts, the call pauses all writers for one attempt.
-final class Turns {
+final class Reservations {
   struct Name: Equatable {
     let sender: Int
     let claim: Int

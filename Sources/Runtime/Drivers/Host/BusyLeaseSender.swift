@@ -1,8 +1,8 @@
 internal import TernEngine
 internal import TernNode
 
-/// Sends the requests of a `BusyLease`, on the thread of the `BusyWatch`.
-final class LeaseWatch: @unchecked Sendable {
+/// Sends the requests of a `BusyLease`, on the thread of the `BusySignaller`.
+final class BusyLeaseSender: @unchecked Sendable {
   private static let idleMilliseconds: Int64 = 100
   /// Between the requests to a follower whose program does not read.
   private static let pauseMilliseconds: Int64 = 10

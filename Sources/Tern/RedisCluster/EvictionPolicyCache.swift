@@ -7,7 +7,7 @@ internal import TernSharding
 ///
 /// It asks INFO, since managed services forbid CONFIG. The policy counts even without a `maxmemory`, which may be set
 /// at any time.
-final class EvictionWatch: Sendable {
+final class EvictionPolicyCache: Sendable {
   enum Policy: Comparable {
     case keepsKeys
     /// Keys with a lifetime may go early.

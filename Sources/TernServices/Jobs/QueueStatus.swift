@@ -1,7 +1,7 @@
 package import Tern
 
 /// A queue as a worker sees it without asking the leader. It may be slightly out of date.
-package struct QueueSight: Sendable {
+package struct QueueStatus: Sendable {
   /// A request may get a job.
   package var hasJobs: Bool = false
   var isPaused: Bool = false
@@ -13,7 +13,7 @@ package struct QueueSight: Sendable {
   var busy: [OtherWorker] = []
 }
 
-extension QueueSight {
+extension QueueStatus {
   package init(_ keys: JobKeys, withWorkers: Bool, in db: borrowing Reader) throws {
     self.init(hasJobs: db.exists(keys.priorities), isPaused: db.exists(keys.paused))
     if db.exists(keys.delayed) {

@@ -3,7 +3,7 @@ internal import TernIndex
 internal import TernSharding
 
 /// Notes the keys that a closure reads or writes. It must outlive the closure.
-package final class KeyWatch {
+package final class KeyTracker {
   enum Purpose {
     /// For a transaction on a follower, or a read of a snapshot.
     case footprint
@@ -167,7 +167,8 @@ extension KeyspaceRequest {
   /// naming them.
   ///
   /// - Parameter inClosure: otherwise a Redis Cluster would get the command itself, and could ask all its servers
-  func run(_ engine: Engine, database: Int, mayWrite: Bool, watch: KeyWatch?, inClosure: Bool = false) throws(TernError)
+  func run(_ engine: Engine, database: Int, mayWrite: Bool, watch: KeyTracker?, inClosure: Bool = false)
+    throws(TernError)
     -> Reply
   {
     guard let watch else { return try run(engine, database: database, mayWrite: mayWrite) }
@@ -206,7 +207,7 @@ extension Writer {
   /// Runs Tern's own reads, whose results the closure does not see. On copies they need no round trip, since the commit
   /// checks them.
   borrowing func assuming<Value>(_ body: () throws(TernError) -> Value) throws(TernError) -> Value {
-    guard let watch: KeyWatch = reader.slotWatch else { return try body() }
+    guard let watch: KeyTracker = reader.slotWatch else { return try body() }
     let singleReadCount: Int = watch.singleReadCount
     defer { watch.singleReadCount = singleReadCount }
     guard let coverage: CopyCoverage = watch.coverage else { return try body() }
@@ -218,7 +219,7 @@ extension Writer {
   /// Declares that the closure only reads these fields of a key, and otherwise only adds to it. This spares a Redis
   /// Cluster the copy of a large key, and a follower the conflicts with other fields.
   package borrowing func useOnly(_ fields: [Bytes], of key: Bytes) {
-    guard let watch: KeyWatch = reader.direct.watch else { return }
+    guard let watch: KeyTracker = reader.direct.watch else { return }
     watch.note(fields, of: key)
     key.withKeyspaceBytes { watch.note($0) }
   }

@@ -1,6 +1,6 @@
 /// Decides when the tasks of a worker's jobs are cancelled, and when the worker stops waiting for them. It has no clock
 /// and no tasks.
-package struct AttemptWatch: Sendable {
+package struct AttemptSupervisor: Sendable {
   package enum Interruption: Sendable {
     case shutdown
     case leaseLost

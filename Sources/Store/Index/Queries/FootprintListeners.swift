@@ -1,13 +1,13 @@
 package import TernEngine
 
 /// Hears of the changes that touch a footprint. Used under the node's lock.
-package final class FootprintWatch: @unchecked Sendable {
+package final class FootprintListener: @unchecked Sendable {
   /// Beyond this, running a query again is as cheap. It also bounds the memory for an owner that never looks.
   private static let idBytesMax: Int = 4096
 
   package fileprivate(set) var footprint: ReadFootprint = ReadFootprint()
   /// One for each of the footprint's ranges.
-  fileprivate var nodes: [RangeWatches.Node] = []
+  fileprivate var nodes: [RangeListeners.Node] = []
   private var ids: ByteStrings?
   /// Called once, under the lock, at the next change.
   package var wake: (@Sendable () -> Void)?
@@ -28,22 +28,22 @@ package final class FootprintWatch: @unchecked Sendable {
 }
 
 /// The watches of one node. A change visits only those that it touches. Used under the node's lock.
-package final class FootprintWatches {
-  private typealias Group = [ObjectIdentifier: FootprintWatch]
+package final class FootprintListeners {
+  private typealias Group = [ObjectIdentifier: FootprintListener]
 
   @exclusivity(unchecked) private var all: Group = [:]
   @exclusivity(unchecked) private var unbounded: Group = [:]
   @exclusivity(unchecked) private var byKey: [UInt64: Group] = [:]
   /// One for each watched `IndexSet`. Only the footprints keep a replaced set alive, and a later one may get its
   /// address.
-  @exclusivity(unchecked) private var sets: [(owner: Int, ranges: RangeWatches)] = []
+  @exclusivity(unchecked) private var sets: [(owner: Int, ranges: RangeListeners)] = []
 
   package init() {}
 
   package var isEmpty: Bool { all.isEmpty }
 
   /// Adds the watch, or replaces its footprint.
-  package func set(_ watch: FootprintWatch, _ footprint: ReadFootprint) {
+  package func set(_ watch: FootprintListener, _ footprint: ReadFootprint) {
     remove(watch)
     let id = ObjectIdentifier(watch)
     all[id] = watch
@@ -53,7 +53,7 @@ package final class FootprintWatches {
     watch.nodes = footprint.ranges.map { ranges(of: $0).insert($0.range, inTree: $0.watchedTree, for: watch) }
   }
 
-  package func remove(_ watch: FootprintWatch) {
+  package func remove(_ watch: FootprintListener) {
     let id = ObjectIdentifier(watch)
     guard all.removeValue(forKey: id) != nil else { return }
     unbounded[id] = nil
@@ -67,9 +67,9 @@ package final class FootprintWatches {
     watch.nodes = []
   }
 
-  private func ranges(of read: RangeReads.Read) -> RangeWatches {
-    if let known: RangeWatches = sets.first(where: { $0.owner == read.owner })?.ranges { return known }
-    let made = RangeWatches(trees: IndexRoot.firstIndex + read.set.layout.indexes.count)
+  private func ranges(of read: RangeReads.Read) -> RangeListeners {
+    if let known: RangeListeners = sets.first(where: { $0.owner == read.owner })?.ranges { return known }
+    let made = RangeListeners(trees: IndexRoot.firstIndex + read.set.layout.indexes.count)
     sets.append((read.owner, made))
     return made
   }

@@ -1,10 +1,10 @@
 internal import Synchronization
 
-/// A call that has or awaits one of the `SlotTurns`.
+/// A call that has or awaits one of the `SlotLocks`.
 ///
 /// It is *active* while its closure runs, or while it waits for a server or pauses. Otherwise its task is waiting for a
 /// thread or an actor.
-final class TurnHolder: Sendable {
+final class SlotLockHolder: Sendable {
   private struct State {
     /// Each returns whether its activity is still under way.
     var activities: [@Sendable () -> Bool] = []
@@ -14,7 +14,7 @@ final class TurnHolder: Sendable {
   }
 
   /// The transaction that the task belongs to.
-  @TaskLocal static var current: TurnHolder?
+  @TaskLocal static var current: SlotLockHolder?
   static let checkMilliseconds: Int64 = 25
   /// Checks are counted instead of time, so a pause of the whole process makes nobody late.
   private static let idleChecksMax: Int = 2

@@ -1,5 +1,5 @@
-/// The places that the leader's `Turns` may keep for this instance, and the timer for all that waits for a task.
-struct HeldTurns {
+/// The places that the leader's `Reservations` may keep for this instance, and the timer for all that waits for a task.
+struct HeldReservations {
   /// It lasts from a verdict until the next entry of its claim leaves.
   fileprivate struct Place {
     let call: CommitCall
@@ -62,7 +62,7 @@ extension CommitQueue {
     reviewLines()
     var unused: [Int] = []
     for (name, place) in turns.places {
-      let line: KeyLine? = place.call.line.flatMap { lines[$0] }
+      let line: ContendedKeyQueue? = place.call.line.flatMap { lines[$0] }
       if line == nil, place.call.isOver {
         unused.append(name)
       } else if !(line?.isStalled ?? place.call.isWoken) {

@@ -6,7 +6,7 @@ internal import TernNode
 /// of its own, and never takes the node's lock.
 ///
 /// It is silent unless a `WorkSample` shows work, so a leader that hangs is replaced after the election timeout.
-final class BusyWatch: @unchecked Sendable {
+final class BusySignaller: @unchecked Sendable {
   private static let periodMilliseconds: Int64 = 100
 
   /// Who gets the signal, and how.
@@ -25,7 +25,7 @@ final class BusyWatch: @unchecked Sendable {
   private let mainClock: ThreadClock = ThreadClock()
   // Used on the reactor's thread.
   private var links: [ServerAddress: ServerLink] = [:]
-  private var leaseWatch: LeaseWatch?
+  private var leaseWatch: BusyLeaseSender?
   private var lastSample: WorkSample?
 
   /// Call this on the main loop, and `stop` before the host is released.
@@ -48,7 +48,7 @@ final class BusyWatch: @unchecked Sendable {
   }
 
   private func keep(_ lease: BusyLease) {
-    leaseWatch = LeaseWatch(lease, reactor) {
+    leaseWatch = BusyLeaseSender(lease, reactor) {
       self.audience.withLock { $0.addresses }
     } makeLink: {
       self.makeLink(to: $0, self.audience.withLock { $0 })

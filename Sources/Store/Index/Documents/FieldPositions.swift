@@ -1,5 +1,5 @@
 /// Where the indexes have a field. It holds no references, so a query can read it for each entry.
-struct FieldPlaces {
+struct FieldPositions {
   struct Home {
     let index: Int
     let position: Int

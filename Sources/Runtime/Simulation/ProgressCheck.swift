@@ -4,7 +4,7 @@ internal import TernReplication
 
 /// The liveness check: whenever a majority of the voters can talk, the log is committed further within a bound after
 /// the latest fault.
-struct ProgressWatch {
+struct ProgressCheck {
   /// A silenced connection takes up to three election timeouts to notice, in addition to the fault that made it
   /// necessary.
   private static let silenceMilliseconds: Int64 = 4200

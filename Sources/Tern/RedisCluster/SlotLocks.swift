@@ -6,12 +6,12 @@ internal import TernSharding
 ///
 /// Tasks leave the program's pool before they wait here. A transaction is also correct without its turn, so it loses
 /// the turn if its task is late. All waiters are then woken, and line up again as they arrive.
-final class SlotTurns: Sendable {
+final class SlotLocks: Sendable {
   /// The outcome is false if it was withdrawn.
-  private typealias Waiter = (holder: TurnHolder, wake: FirstOutcome<Bool>)
+  private typealias Waiter = (holder: SlotLockHolder, wake: FirstOutcome<Bool>)
 
   private struct Line {
-    var holder: TurnHolder
+    var holder: SlotLockHolder
     var waiting: [Waiter] = []
   }
 
@@ -21,7 +21,7 @@ final class SlotTurns: Sendable {
     /// The slots whose next check is scheduled.
     var watched: Set<Int> = []
 
-    mutating func take(_ slot: Int, for holder: TurnHolder) -> Bool {
+    mutating func take(_ slot: Int, for holder: SlotLockHolder) -> Bool {
       if lines[slot] == nil { lines[slot] = Line(holder: holder) }
       return lines[slot]?.holder === holder
     }
@@ -40,7 +40,7 @@ final class SlotTurns: Sendable {
     _ body: @Sendable () async throws -> Value
   ) async throws -> Value {
     try await withTaskExecutorPreference(Self.isTaskInPool ? OwnThreads.lateCalls : nil) {
-      let holder = TurnHolder()
+      let holder = SlotLockHolder()
       try await begin(slot, for: holder, within: limit, on: clock, watchedBy: nil)
       defer { end(slot, for: holder) }
       return try await body()
@@ -48,16 +48,16 @@ final class SlotTurns: Sendable {
   }
 
   /// Returns whether the turn was free. If so, `end` must follow.
-  func take(_ slot: Int, for holder: TurnHolder) -> Bool { state.withLock { $0.take(slot, for: holder) } }
+  func take(_ slot: Int, for holder: SlotLockHolder) -> Bool { state.withLock { $0.take(slot, for: holder) } }
 
-  func isHeld(_ slot: Int, by holder: TurnHolder) -> Bool { state.withLock { $0.lines[slot]?.holder === holder } }
+  func isHeld(_ slot: Int, by holder: SlotLockHolder) -> Bool { state.withLock { $0.lines[slot]?.holder === holder } }
 
   /// Returns when it is the caller's turn. `end` must follow.
   ///
   /// - Parameter client: its timers look for a late holder
   /// - Throws: `CancellationError`; `unavailable` after `limit`
   nonisolated(nonsending) func begin(
-    _ slot: Int, for holder: TurnHolder, within limit: Duration, on clock: TaskClock = .system,
+    _ slot: Int, for holder: SlotLockHolder, within limit: Duration, on clock: TaskClock = .system,
     watchedBy client: ServerClient?
   ) async throws {
     let deadline: ContinuousClock.Instant = clock.after(limit)
@@ -95,7 +95,7 @@ final class SlotTurns: Sendable {
     guard state.withLock({ $0.lines[slot]?.waiting.isEmpty == false && $0.watched.insert(slot).inserted }) else {
       return
     }
-    client.schedule(inMilliseconds: TurnHolder.checkMilliseconds) { [self, weak client] in
+    client.schedule(inMilliseconds: SlotLockHolder.checkMilliseconds) { [self, weak client] in
       let ended: Line? = state.withLock { state in
         state.watched.remove(slot)
         return state.lines[slot]?.holder.checkIsLate() == true ? state.lines.removeValue(forKey: slot) : nil
@@ -106,7 +106,7 @@ final class SlotTurns: Sendable {
   }
 
   /// Does nothing if the holder has lost the turn.
-  func end(_ slot: Int, for holder: TurnHolder) {
+  func end(_ slot: Int, for holder: SlotLockHolder) {
     let next: Waiter? = state.withLock { state in
       guard state.lines[slot]?.holder === holder, var line: Line = state.lines.removeValue(forKey: slot),
         !line.waiting.isEmpty

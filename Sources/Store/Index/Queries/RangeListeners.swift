@@ -1,7 +1,7 @@
 /// The watched ranges of an `IndexSet`: an interval tree for each index, so that a change costs O(log n) for n ranges
 /// that it does not touch. The trees are treaps by lower bound, in which each node knows the greatest upper bound below
 /// it.
-final class RangeWatches {
+final class RangeListeners {
   /// Counting references would be most of the cost of a search.
   typealias Node = UnsafeMutablePointer<Interval>
 
@@ -32,7 +32,7 @@ final class RangeWatches {
     let upper: Bound
     /// Orders equal bounds.
     let serial: UInt64
-    let watch: Unmanaged<FootprintWatch>
+    let watch: Unmanaged<FootprintListener>
     var upperMax: Bound
     var left: Node?
     var right: Node?
@@ -62,7 +62,7 @@ final class RangeWatches {
   var isEmpty: Bool { roots.allSatisfy { $0 == nil } }
 
   /// The caller keeps the watch alive until it has removed the node.
-  func insert(_ range: ByteRange, inTree tree: Int, for watch: FootprintWatch) -> Node {
+  func insert(_ range: ByteRange, inTree tree: Int, for watch: FootprintListener) -> Node {
     precondition(roots.indices.contains(tree))
     serial += 1
     let bounds: UnsafeMutableRawBufferPointer = .allocate(

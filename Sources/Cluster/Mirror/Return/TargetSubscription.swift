@@ -2,7 +2,7 @@ internal import TernEngine
 internal import TernSharding
 
 /// A connection to one server of the target after a switch, which reports the names of keys that change.
-final class TargetWatch: @unchecked Sendable {
+final class TargetSubscription: @unchecked Sendable {
   /// A search for all names, as some changes were not reported.
   struct Search {
     /// A reply for an earlier search is ignored.
