@@ -25,12 +25,10 @@ enum KeyPathLayout {
   /// The getters of a key path, beginning at its root. nil if the layout is unknown and the path may have some.
   static func getters(in path: AnyKeyPath) -> [Getter]? {
     if isKnown { return readGetters(in: path) }
-    return hasOffset(path, from: type(of: path).rootType) ? [] : nil
-  }
-
-  private static func hasOffset<Root>(_ path: AnyKeyPath, from root: Root.Type) -> Bool {
-    guard let typed = path as? PartialKeyPath<Root> else { return false }
-    return MemoryLayout<Root>.offset(of: typed) != nil
+    func hasOffset<Root>(from root: Root.Type) -> Bool {
+      (path as? PartialKeyPath<Root>).flatMap(MemoryLayout<Root>.offset) != nil
+    }
+    return _openExistential(type(of: path).rootType, do: hasOffset) ? [] : nil
   }
 
   // MARK: the layout

@@ -121,7 +121,7 @@ struct KeyPathParts {
 
   private static func properties(of owner: Any.Type, atOffsetOf name: Substring) -> [Property] {
     let following: ArraySlice<Property> = Reflection.storedProperties(of: owner).drop { $0.name != name }
-    let emptyCount: Int = following.prefix { size(of: $0.type) == 0 }.count
+    let emptyCount: Int = following.prefix { _openExistential($0.type, do: size) == 0 }.count
     return Array(following.prefix(emptyCount + 1))
   }
 
