@@ -25,10 +25,16 @@ enum KeyPathLayout {
   /// The getters of a key path, beginning at its root. nil if the layout is unknown and the path may have some.
   static func getters(in path: AnyKeyPath) -> [Getter]? {
     if isKnown { return readGetters(in: path) }
+    return isStoredInline(path) ? [] : nil
+  }
+
+  private static func isStoredInline(_ path: AnyKeyPath) -> Bool {
     func hasOffset<Root>(from root: Root.Type) -> Bool {
-      (path as? PartialKeyPath<Root>).flatMap(MemoryLayout<Root>.offset) != nil
+      guard let typed = path as? PartialKeyPath<Root> else { return false }
+      return MemoryLayout<Root>.offset(of: typed) != nil
     }
-    return _openExistential(type(of: path).rootType, do: hasOffset) ? [] : nil
+    let root: Any.Type = type(of: path).rootType
+    return _openExistential(root, do: hasOffset)
   }
 
   // MARK: the layout

@@ -121,7 +121,7 @@ struct KeyPathParts {
 
   private static func properties(of owner: Any.Type, atOffsetOf name: Substring) -> [Property] {
     let following: ArraySlice<Property> = Reflection.storedProperties(of: owner).drop { $0.name != name }
-    let emptyCount: Int = following.prefix { _openExistential($0.type, do: size) == 0 }.count
+    let emptyCount: Int = following.prefix { size(of: $0.type) == 0 }.count
     return Array(following.prefix(emptyCount + 1))
   }
 
@@ -137,7 +137,10 @@ struct KeyPathParts {
     return getter.text != "folded" || owner == String.self
   }
 
-  private static func size<Value>(of type: Value.Type) -> Int { MemoryLayout<Value>.size }
+  private static func size(of type: Any.Type) -> Int {
+    func measure<Value>(_: Value.Type) -> Int { MemoryLayout<Value>.size }
+    return _openExistential(type, do: measure)
+  }
 
   private static func unwrapped(_ type: Any.Type, times: Int) -> Any.Type {
     (0..<times).reduce(type) { outer, _ in (outer as? any FieldContainer.Type)?.containedType ?? outer }
