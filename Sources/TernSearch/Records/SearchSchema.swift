@@ -53,15 +53,13 @@ struct SearchSchema<Value: SearchableRecord>: RecordSearchFields, @unchecked Sen
   func position(of path: AnyKeyPath, in db: borrowing Reader) throws -> Int? {
     if let known: Int = position(of: path) { return known }
     var candidates: [Int] = fields.indices.filter { FieldPath.mayBeSameField(fields[$0].path, path) }
-    for count in [4, Self.comparedRecordsMax] {
-      guard !candidates.isEmpty else { return nil }
-      let records: [Value] = try RecordAccess<Value>().firstRecords(count, in: db)
-      candidates.removeAll { number in
-        !records.allSatisfy { Self.areEqual($0[keyPath: path], $0[keyPath: fields[number].path]) }
-      }
-      // If these are all records, it does not matter which of several equal fields is searched.
-      if candidates.count <= 1 || records.count < count { return candidates.first }
+    guard !candidates.isEmpty else { return nil }
+    let records: [Value] = try RecordAccess<Value>().firstRecords(Self.comparedRecordsMax, in: db)
+    candidates.removeAll { number in
+      !records.allSatisfy { Self.areEqual($0[keyPath: path], $0[keyPath: fields[number].path]) }
     }
+    // If these are all records, it does not matter which of several equal fields is searched.
+    if candidates.count <= 1 || records.count < Self.comparedRecordsMax { return candidates.first }
     throw TernError(
       .invalidQuery,
       "this build cannot tell which of the searchFields of \(Value.self) a key path means. Use one key path value for "

@@ -1,5 +1,6 @@
 import Foundation
 import Synchronization
+import TernSharding
 import TestSupport
 import Testing
 
@@ -161,7 +162,7 @@ private struct NameWithComma: Record {
     let entries = schema.fields.map { FieldIdentity.of($0).stored.entries }
     #expect(entries.starts(with: ["handle: String", "slug: String", "color: Optional<String>", "mail: String"]))
     #expect(schema.uniqueIndexes == "(slug)")
-    #expect(try !labelled.where(\.handle == "Ada").explain().scans)
+    #expect(try labelled.where(\.handle == "Ada").count() == 1)
     if RuntimeImitation.current != .otherLayout { #expect(schema.warnings.isEmpty) }
   }
 

@@ -42,6 +42,48 @@ import Testing
     #expect(try office.load("note\nfirst", options: "--existing update --match note").contains("no unique index"))
   }
 
+  @Test(
+    arguments: [
+      (#"{"fullName":"a","pay":"12,5"}\#n{"fullName":"b","pay":"1.234"}"#, "", "a decimal comma in line 1"),
+      ("full_name;pay\na;12,5\nb;3\nSumme;15,5", "--decimal comma", "a row of totals"),
+      ("\"full_name\",\"pay\"\n\"a\",1\n\"b\",2\n\"Total\",3", "", "a row of totals"),
+      ("full_name\tnote\na\t\\N\nb\tC:\\Users\\new", "", "line 3: its quotes or backslashes are ambiguous"),
+      ("id,full_name\n5,a\n6,b\nid,full_name,note\n7,c,x", "", "line 4: column 3 has a value"),
+    ])
+  func `a file with two meanings is refused`(file: String, options: String, error: String) throws {
+    let result = try office.load(file, options: options)
+    #expect(result.contains(error), "\(result)")
+  }
+
+  @Test(arguments: [("full_name\tnote\na\t", "an empty cell became nil"), ("full_name\na\\nb", "read as text")])
+  func `a cell that COPY may have meant otherwise is named`(file: String, warning: String) throws {
+    #expect(try office.load(file) == "ok")
+    #expect(office.warnings.count == 1)
+    #expect(office.warnings.first?.contains(warning) == true)
+  }
+
+  @Test func `a row of an older version cannot update a record`() throws {
+    #expect(try office.load(#"{"id":1,"price":5,"clerk":1}"#, into: "fare") == "ok")
+    let old = #"{"id":1,"price":6,"tern:version":1}"#
+    #expect(try office.load(old, into: "fare", options: "--existing update").contains("but not update it"))
+    #expect(try office.load(old, into: "fare", options: "--existing replace") == "ok")
+    #expect(office.warnings == ["line 1: clerk was set by the migration of the row's older version"])
+  }
+
+  @Test func `an import from Swift does not overwrite a record that it has created`() async throws {
+    var options = ImportOptions()
+    options.existing = .replace
+    let lines = AsyncStream<String> { stream in
+      stream.yield(#"{"fullName":"a"}"#)
+      stream.yield(#"{"id":3,"fullName":"b"}"#)
+      stream.finish()
+    }
+    let error = await #expect(throws: TernError.self) {
+      try await office.clerks.importJSONLines(lines, options: options)
+    }
+    #expect(error?.message.contains("was created during this import") == true)
+  }
+
   @Test func `replacing names the fields that it resets`() throws {
     #expect(try office.load("id,full_name,badge\n2,Bo,", options: "--existing replace") == "ok")
     let remedy = "since the row lacks it; --existing update keeps it"

@@ -25,6 +25,8 @@ struct CSVTable {
         let names: [[UInt8]] = cells.map { Array(RowText.trimmed($0.text[...])) }
         let score: Int = Set(names).count { (1...200).contains($0.count) && isKnown(String(decoding: $0, as: UTF8.self)) }
         if score > best.score, score > 1 || !isInTable { best = (score, delimiter, scanner.line, names) }
+        // A later header with more names belongs to a file that was appended.
+        if score > 1 { break }
         if names.count(where: { !$0.isEmpty }) > 1 { isInTable = true }
       }
     }

@@ -44,6 +44,8 @@ package struct CollectionImport {
   private var seenKeys: Set<Int64> = []
   /// The rows that have changed the record of an earlier row.
   private var repeatedRows: Int = 0
+  /// nil for a table, which decides its notations itself.
+  private var jsonNotations: JSONNotations?
   private var fileWarnings: ImportWarnings = ImportWarnings()
   private var repetitionWarnings: ImportWarnings = ImportWarnings()
   /// The rows that earlier runs have committed.
@@ -78,6 +80,11 @@ package struct CollectionImport {
     let table: CSVTable? = (file as? TableRows)?.table
     headerLine = table?.headerLine ?? 1
     try checkRenames(against: table)
+    if table == nil {
+      jsonNotations = JSONNotations(
+        of: fields, renames: options.renames, namesDecimalMark: options.namesDecimalMark,
+        namesDateForm: options.namesDateForm, decimalRemedy: "add --decimal comma --restart --existing replace")
+    }
     var row: [UInt8]? = try file.next()
     guard let name: UInt64 = row?.withUnsafeBytes(XXH3.hash) else { return }
     command = ["RECORDS", "IMPORT", options.collection, String(name, radix: 16)]
@@ -124,6 +131,7 @@ package struct CollectionImport {
     mark = try ask(options.restarts ? "RESET" : "STATUS")
     resumedRows = committedRows
     while position.rows < resumedRows, let done: [UInt8] = row {
+      try jsonNotations?.examine(done, line: file.line)
       pass(done)
       row = try file.next()
     }
@@ -139,6 +147,7 @@ package struct CollectionImport {
     var lines: [Int] = []
     var bytes: Int = 0
     while let next: [UInt8] = row, lines.count < Self.batchRowsMax, bytes < Self.batchBytesMax {
+      try jsonNotations?.examine(next, line: file.line)
       lines.append(file.line)
       rows.append(Array(String(file.line).utf8))
       rows.append(try sendable(next, line: file.line))

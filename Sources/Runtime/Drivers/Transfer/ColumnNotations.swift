@@ -6,7 +6,7 @@ internal import TernEngine
 /// in `01/02/2026`. A column that shows both notations is refused.
 struct ColumnNotations {
   /// The raw values are those of NOTATION in RECORDS IMPORT.
-  private enum Notation: String {
+  enum Notation: String {
     case point, comma, dmy, mdy
 
     var description: String {
@@ -19,7 +19,7 @@ struct ColumnNotations {
     }
   }
 
-  private enum Evidence {
+  enum Evidence {
     case none
     /// The cell has one meaning in each notation.
     case ambiguous
@@ -35,6 +35,7 @@ struct ColumnNotations {
   }
 
   private var columns: [Column] = []
+  private let isCommaNamed: Bool
   /// The first line with a number that was passed on before its column had shown a notation.
   private var assumedLine: Int?
 
@@ -42,6 +43,7 @@ struct ColumnNotations {
   ///
   /// - Parameter fields: the field of each column of the table
   init(of table: CSVTable, fields: [DeclaredField?], options: TransferOptions) {
+    isCommaNamed = options.decimalMark == Notation.comma.rawValue
     for case (let position, let field?) in fields.enumerated() {
       guard field.isNumber && !options.namesDecimalMark || field.isDate && !options.namesDateForm else { continue }
       columns.append(Column(position: position, name: table.columns[position], isDate: field.isDate))
@@ -62,7 +64,7 @@ struct ColumnNotations {
   }
 
   func hasDecimalComma(inColumn position: Int) -> Bool {
-    columns.contains { $0.position == position && $0.shown?.notation == .comma }
+    isCommaNamed || columns.contains { $0.position == position && $0.shown?.notation == .comma }
   }
 
   mutating func examine(_ cells: [RowScanner.Cell], line: Int) throws(Malformed) {
@@ -96,7 +98,7 @@ struct ColumnNotations {
     columns[index].shown = (notation, line)
   }
 
-  private static func evidence(inNumber text: [UInt8]) -> Evidence {
+  static func evidence(inNumber text: [UInt8]) -> Evidence {
     func isMark(_ byte: UInt8) -> Bool { byte == .point || byte == .comma }
     guard let start: Int = text.firstIndex(where: \.isDigit), let end: Int = text.lastIndex(where: \.isDigit),
       let last: Int = text[start...end].lastIndex(where: isMark)
@@ -111,7 +113,7 @@ struct ColumnNotations {
   }
 
   /// Looks only at dates such as `01/02/2026` and `1-2-2026`. With dots, the day always comes first.
-  private static func evidence(inDate text: [UInt8]) -> Evidence {
+  static func evidence(inDate text: [UInt8]) -> Evidence {
     var rest: ArraySlice<UInt8> = RowText.trimmed(text[...])
     func takePart() -> Int? {
       let digits: ArraySlice<UInt8> = rest.prefix(while: \.isDigit)

@@ -17,8 +17,16 @@ enum CopyText {
   static func isAuthor(of line: [UInt8]) -> Bool? {
     let cells: [ArraySlice<UInt8>] = line.split(separator: .tab, omittingEmptySubsequences: false)
     if cells.contains(where: { $0.elementsEqual(null) }) { return true }
-    return cells.contains { hasForeignEscape($0) || hasDoubledQuotes($0) } ? false : nil
+    return cannotHaveWritten(line) ? false : nil
   }
+
+  /// Whether a line with tabs has a backslash that COPY would have doubled, or a cell that is quoted as in CSV.
+  static func cannotHaveWritten(_ line: [UInt8]) -> Bool {
+    line.split(separator: .tab).contains { !$0.elementsEqual(null) && (hasForeignEscape($0) || hasDoubledQuotes($0)) }
+  }
+
+  /// Whether a cell has backslashes, and each of them begins an escape that COPY writes.
+  static func hasOnlyOwnEscapes(_ cell: [UInt8]) -> Bool { cell.contains(.backslash) && !hasForeignEscape(cell[...]) }
 
   private static func hasForeignEscape(_ cell: ArraySlice<UInt8>) -> Bool {
     var rest: ArraySlice<UInt8> = cell

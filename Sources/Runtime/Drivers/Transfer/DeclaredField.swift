@@ -1,9 +1,15 @@
 /// A field of a collection, as RECORDS COLUMNS describes it to an import or export.
-struct DeclaredField {
+package struct DeclaredField {
   let name: String
   /// As Swift writes it: `Int`, `Date?`, `[String]`.
-  var typeName: String = "String"
-  var isID: Bool = false
+  var typeName: String
+  var isID: Bool
+
+  package init(name: String, typeName: String = "String", isID: Bool = false) {
+    self.name = name
+    self.typeName = typeName
+    self.isID = isID
+  }
 
   private var wrappedTypeName: Substring { typeName.prefix { $0 != "?" } }
 

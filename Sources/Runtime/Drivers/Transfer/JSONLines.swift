@@ -74,12 +74,15 @@ final class JSONLines: ImportRows {
       rest = rest[start...].drop { $0 == .backslash }
       let count: Int = rest.startIndex - start
       guard let next: UInt8 = rest.first else { return nil }
+      // COPY doubles each backslash. So it never writes `\n`, nor `\\d`, whose half `\d` would not be JSON.
       if count % 2 == 1 || count % 4 == 2 && !"\"/bfnrtu".utf8.contains(next) { return .jsonl }
+      // In `"say \\"hi"`, the quote after the backslashes cannot end the string, since no comma or bracket follows.
       if next == .quote, let after: UInt8 = rest.dropFirst().first(where: { $0 > .space }),
         !",:]}".utf8.contains(after)
       {
         return .copy
       }
+      // A bytea is `"\\x01ff"` in JSON, so it has four backslashes after COPY.
       let digits: ArraySlice<UInt8> = rest.dropFirst().prefix { $0 != .quote }
       let isBytea: Bool = line[..<start].last == .quote && next == UInt8(ascii: "x") && digits.count.isMultiple(of: 2)
       if count == 4, isBytea, digits.allSatisfy("0123456789abcdef".utf8.contains) { return .copy }

@@ -7,8 +7,8 @@ package enum RowText {
   /// The end of the record's lifetime.
   package static let expiryName: String = "tern:expires"
 
-  /// No longer row can become a record, which has at most 1 MB. Escapes can make a row three times as long.
-  package static let bytesMax: Int = 4 << 20
+  /// No longer row can become a record, which has at most 1 MB. Escapes can make a row six times as long.
+  package static let bytesMax: Int = 7 << 20
   package static let tooLong: String = "the row is far longer than a record may be, which is 1 MB"
 
   /// The position of the field that a column means. `Created At` and `created_at` mean `createdAt`, and `author_id` may mean `author`.

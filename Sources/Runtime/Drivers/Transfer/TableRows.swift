@@ -6,7 +6,8 @@ internal import TernEngine
 final class TableRows: ImportRows {
   private enum Dialect {
     case csv, copy
-    /// The file has tabs, and no line shows which of the two it is. They agree unless a cell has quotes or backslashes.
+    /// The file has tabs, and no line shows which of the two it is. Quotes and backslashes are then refused, and an
+    /// empty cell is nil.
     case either
   }
 
@@ -14,7 +15,7 @@ final class TableRows: ImportRows {
     /// The file is not an export for spreadsheets.
     case absent
     case present
-    /// It has the header of such an export, but not its byte order mark.
+    /// It has either the quoted header of such an export or its byte order mark, but not both.
     case likely
   }
 
@@ -29,6 +30,10 @@ final class TableRows: ImportRows {
   private var notations: ColumnNotations
   private var hasSurveyed: Bool = false
   private var totals: TotalsCheck
+  /// The field of each column; nil for a column that is not imported.
+  private let columnFields: [DeclaredField?]
+  /// Whether each name in the header is quoted.
+  private var headerQuotes: [Bool] = []
 
   /// - Parameter lookAhead: reads from the start: the whole file if that is possible, and otherwise its head
   init(
@@ -45,12 +50,18 @@ final class TableRows: ImportRows {
     }
     notations = ColumnNotations(of: table, fields: columnFields, options: options)
     totals = TotalsCheck(fields: columnFields)
+    self.columnFields = columnFields
 
     let header: [RowScanner.Cell] = try skipHeader(in: &self.scanner)
     guard header.allSatisfy({ String(validating: $0.text, as: UTF8.self) != nil }) else {
       throw Malformed("line \(table.headerLine): the header is not UTF-8: save the file in that encoding")
     }
-    if !options.isPlain { guards = hasByteOrderMark ? .present : header.allSatisfy(\.isQuoted) ? .likely : .absent }
+    headerQuotes = header.map(\.isQuoted)
+    let isHeaderQuoted: Bool = header.allSatisfy(\.isQuoted)
+    if !options.isPlain, hasByteOrderMark || isHeaderQuoted {
+      guards = hasByteOrderMark && isHeaderQuoted ? .present : .likely
+    }
+    totals.mayBeExport = guards != .likely
     let mayBeCopy: Bool = table.delimiter == .tab && table.headerLine == 1 && guards == .absent
     if options.format == .copy {
       dialect = .copy
@@ -67,7 +78,7 @@ final class TableRows: ImportRows {
     while var cells: [RowScanner.Cell] = try nextCells(in: &scanner) {
       line = scanner.line
       if cells.allSatisfy({ $0.text.isEmpty || $0.isBlank && !$0.isQuoted }) { continue }
-      if try table.isHeader(cells, line: line) {
+      if mayRepeatHeader(cells), try table.isHeader(cells, line: line) {
         warnings.add("the header was repeated, and is not a record", line: line)
         continue
       }
@@ -92,16 +103,23 @@ final class TableRows: ImportRows {
     guard dialect != .csv else { return try scanner.nextRow(delimiter: table.delimiter) }
     guard let text: [UInt8] = try scanner.nextLine() else { return nil }
     if dialect == .copy {
+      if options.format == nil, text != CopyText.endMark, CopyText.cannotHaveWritten(text) {
+        throw ambiguity(inLine: scanner.line)
+      }
       let null: [UInt8] = options.nullText ?? CopyText.null
       return text == CopyText.endMark ? [] : CopyText.cells(of: text, delimiter: table.delimiter, null: null)
     }
     let cells: [ArraySlice<UInt8>] = text.split(separator: table.delimiter, omittingEmptySubsequences: false)
     guard !text.contains(.backslash), !cells.contains(where: { $0.first == .quote }) else {
-      throw Malformed(
-        "line \(scanner.line): its quotes or backslashes are ambiguous: "
-          + "add --format copy if PostgreSQL's COPY wrote the file without CSV, or else --format csv")
+      throw ambiguity(inLine: scanner.line)
     }
     return cells.map { RowScanner.Cell(text: Array($0)) }
+  }
+
+  private func ambiguity(inLine line: Int) -> Malformed {
+    Malformed(
+      "line \(line): its quotes or backslashes are ambiguous: "
+        + "add --format copy if PostgreSQL's COPY wrote the file without CSV, or else --format csv")
   }
 
   private func dialectShownByLines() throws -> Dialect {
@@ -116,6 +134,13 @@ final class TableRows: ImportRows {
 
   // MARK: rows
 
+  /// An exported record may have the texts of the header. It differs from the header of a plain export by its quotes,
+  /// and from that of an export for spreadsheets by the lack of a byte order mark.
+  private func mayRepeatHeader(_ cells: [RowScanner.Cell]) -> Bool {
+    if dialect == .copy || cells.first?.text.starts(with: RowScanner.byteOrderMark) == true { return true }
+    return guards != .present && cells.lazy.map(\.isQuoted).elementsEqual(headerQuotes)
+  }
+
   private func decideNotations(for cells: [RowScanner.Cell]) throws {
     try notations.examine(cells, line: line)
     guard notations.isUndecided else { return }
@@ -128,7 +153,14 @@ final class TableRows: ImportRows {
     hasSurveyed = true
     var rows: RowScanner = lookAhead()
     _ = try skipHeader(in: &rows)
-    while let cells: [RowScanner.Cell] = try? nextCells(in: &rows) {
+    var damagedRowsLeft: Int = 100
+    while damagedRowsLeft > 0 {
+      let cells: [RowScanner.Cell]?
+      do { cells = try nextCells(in: &rows) } catch {
+        damagedRowsLeft -= 1
+        continue
+      }
+      guard let cells else { return }
       if rows.line > line { try notations.examine(cells, line: rows.line) }
     }
   }
@@ -146,7 +178,10 @@ final class TableRows: ImportRows {
 
   /// Applies `--null`, and removes the guards of an export.
   private func resolve(_ cell: inout RowScanner.Cell, _ position: Int) throws(Malformed) {
-    if dialect != .copy, !cell.isQuoted { try resolveNull(in: &cell, column: table.columns[position]) }
+    if dialect != .copy, !cell.isQuoted {
+      if options.format == nil { warnIfCopyDiffers(cell, position: position) }
+      try resolveNull(in: &cell, column: table.columns[position])
+    }
     guard !options.isPlain, guards != .absent || !cell.isQuoted, cell.text.contains(.apostrophe),
       case let unguarded = FormulaGuard.removing(from: cell.text), unguarded.count < cell.text.count
     else { return }
@@ -157,6 +192,17 @@ final class TableRows: ImportRows {
     case .present: break
     }
     cell.text = unguarded
+  }
+
+  /// Names a cell that would have another value if COPY had written the file, which nothing has shown or ruled out.
+  private func warnIfCopyDiffers(_ cell: RowScanner.Cell, position: Int) {
+    guard let typeName: String = columnFields[position]?.typeName, typeName.hasPrefix("String") else { return }
+    let remedy: String = "if PostgreSQL's COPY wrote the file without CSV, add --format copy"
+    if dialect == .either, cell.text.isEmpty, options.nullText == nil, typeName.hasSuffix("?") {
+      warnings.add("\(table.columns[position]): an empty cell became nil; \(remedy)", line: line)
+    } else if guards == .absent, CopyText.hasOnlyOwnEscapes(cell.text) {
+      warnings.add("\(table.columns[position]): a backslash was read as text; \(remedy)", line: line)
+    }
   }
 
   private func resolveNull(in cell: inout RowScanner.Cell, column: String) throws(Malformed) {

@@ -13,7 +13,7 @@ struct TotalsCheck {
   private struct NameColumn {
     let position: Int
     var isAlwaysFilled: Bool = true
-    /// Exports quote all text and have no totals. A spreadsheet quotes only where it must.
+    /// Tern's exports quote all text and have no totals. A spreadsheet quotes only where it must.
     var isAlwaysQuoted: Bool = true
   }
 
@@ -25,6 +25,8 @@ struct TotalsCheck {
   private var numbers: [NumberColumn] = []
   private var names: [NameColumn] = []
   private var rowCount: Int = 0
+  /// False once the file is known not to be one of Tern's exports. Other programs also quote all text.
+  var mayBeExport: Bool = true
 
   /// - Parameter fields: the field of each column; nil for one that is not imported
   init(fields: [DeclaredField?]) {
@@ -45,6 +47,7 @@ struct TotalsCheck {
       let mark: UInt8 = notations.hasDecimalComma(inColumn: column.position) ? .comma : .point
       return Self.number(in: cell(at: column.position).text, decimalMark: mark)
     }
+    if numbers.contains(where: { cell(at: $0.position).isQuoted }) { mayBeExport = false }
     if rowCount >= 2, hasTotals(values, names: names.lazy.map { cell(at: $0.position) }) {
       for index in numbers.indices { numbers[index].subtotal = 0 }
       return true
@@ -73,7 +76,9 @@ struct TotalsCheck {
       let isSum: Bool = [column.sum, column.subtotal].contains { abs($0 - number.value) <= roundingError }
       if isSum { sumCount += 1 } else { otherCount += 1 }
     }
-    guard sumCount > 0, names.contains(where: { $0.isAlwaysFilled && !$0.isAlwaysQuoted }) else { return false }
+    guard sumCount > 0, names.contains(where: { $0.isAlwaysFilled && !(mayBeExport && $0.isAlwaysQuoted) }) else {
+      return false
+    }
     let filled: [RowScanner.Cell] = cells.filter { !$0.isBlank }
     // Beside a label, other columns may have counts or averages.
     return filled.isEmpty ? otherCount == 0 : filled.allSatisfy(Self.isLabel)

@@ -29,7 +29,9 @@ package struct TransferOptions {
   private(set) var restarts: Bool = false
   /// The value of `--existing`.
   private(set) var existing: String = "refuse"
-  private(set) var namesDecimalMark: Bool = false
+  /// `point` or `comma`.
+  private(set) var decimalMark: String?
+  var namesDecimalMark: Bool { decimalMark != nil }
   private(set) var namesDateForm: Bool = false
   private(set) var nullText: [UInt8]?
   /// nil refuses such a row.
@@ -87,8 +89,9 @@ package struct TransferOptions {
         }
         rules += ["YEARS", String(year)]
       case ("--decimal", true):
-        rules += ["DECIMAL", try value(among: ["point", "comma"])]
-        namesDecimalMark = true
+        let mark: String = try value(among: ["point", "comma"])
+        rules += ["DECIMAL", mark]
+        decimalMark = mark
       case ("--zone", true): rules += ["ZONE", try value()]
       case ("--defer-references", true): rules.append("DEFER")
       case ("--restart", true): restarts = true

@@ -69,7 +69,7 @@ struct DeclaredNames<Value: Record> {
       }
       guard identity.certainty == .exact, identity.name != identity.propertyName else { return nil }
       return "An index of \(Value.self) gives the name '\(identity.name)' to the property '\(identity.propertyName)'. "
-        + "Use the property's own name: a stripped build could take it for another property."
+        + "Use the property's own name, or errors and RECORDS will be misleading."
     }
   }
 }

@@ -14,15 +14,16 @@ final class FieldIdentity: Sendable {
 
   /// `owner`, `email.folded`, or `<computed 9f3c…>`. It is the declared name, if there is one.
   let name: String
-  /// The name of the property, by which different key paths to it are matched. A declared name only counts if Tern
-  /// does not know better, so that a mistake in it cannot lead a query to the wrong index.
+  /// The name that Tern has found itself. Only this name matches different key paths to one property, so that a
+  /// mistake in a declared name cannot lead a query to the wrong index.
   let propertyName: String
   /// How much `propertyName` proves.
   let certainty: GetterName.Certainty
   /// The function behind each of the path's getters; nil if one of them is not known.
   let implementations: [UInt]?
-  /// Equal in two builds if the field's index entries are, however its key path was formed.
+  /// Equal on two instances if the field's index entries are, however its key path was formed. It is never stored.
   let entries: String
+  /// The texts that a Redis Cluster stores for the field. They must not change between releases.
   let stored: ClusterLayout.Field
   /// Differs if a cursor's values mean something else. New cases of an enum that is sorted by its raw values do not
   /// change it.
@@ -52,14 +53,10 @@ final class FieldIdentity: Sendable {
     let type: Any.Type = Swift.type(of: path).valueType
     name = declaredName ?? parts.name
     implementations = parts.implementations
-    if let declaredName, parts.certainty == .unknown, parts.fits(name: declaredName) {
-      propertyName = declaredName
-      certainty = .exact
-    } else {
-      propertyName = parts.name
-      certainty = parts.certainty
-    }
+    propertyName = parts.name
+    certainty = parts.certainty
 
+    // The name in stored indexes and in cursors.
     let storedName: String = parts.hasGetters ? declaredName ?? parts.describedName : parts.describedName
     let outline: String = parts.outline
     let isFolded: Bool = type == FoldedText.self && storedName == outline.replacing("<computed>", with: "folded")

@@ -59,7 +59,7 @@ extension RecordField {
     let (one, other) = identities()
     if a == b, one.implementations != nil, one.implementations == other.implementations { return true }
     guard one.propertyName == other.propertyName else { return false }
-    let certainty: GetterName.Certainty = max(one.certainty, other.certainty)
+    let certainty: GetterName.Certainty = min(one.certainty, other.certainty)
     return certainty == .exact || certainty == .shadowable && a == b
   }
 

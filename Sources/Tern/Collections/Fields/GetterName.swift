@@ -6,16 +6,16 @@ internal import TernSystem
 /// A wrong name would make a query use the index of another property. The optimizer shares equal functions between
 /// properties, and so a symbol alone is not proof. Whenever there is a doubt, the getter stays unnamed.
 struct GetterName {
-  /// How much a name proves, from most to least.
+  /// How much a name proves, from least to most.
   enum Certainty: Comparable {
-    /// A protocol's requirement with this name and type is the same property.
-    case exact
-    /// The record's type may have another property with this name, since this one is private or in an extension.
-    case shadowable
-    /// The program does not show the property's name.
-    case unknown
     /// The getter is a subscript, which has no name.
     case subscripted
+    /// The program does not show the property's name.
+    case unknown
+    /// The record's type may have another property with this name, since this one is private or in an extension.
+    case shadowable
+    /// A protocol's requirement with this name and type is the same property.
+    case exact
   }
 
   /// `likes`, or `<computed 9f3c…>` with a number that differs in each build.
@@ -65,28 +65,32 @@ struct GetterName {
   private static func ofRequirement(_ getter: KeyPathLayout.Getter, in path: AnyKeyPath, isWholePath: Bool)
     -> GetterName
   {
+    // The name in the symbol of the key path's own function. It needs confirmation.
     let own: GetterName = ofKeyPathFunction(at: getter.address)
     // The property of a class that can be overridden is marked like a requirement, but has no conformances.
     guard !getter.arguments.isEmpty else { return own }
     let root: Any.Type = type(of: path).rootType
     // The arguments of a subscript begin with its values, which must not be taken for addresses.
     let hasOnlyTypes: Bool =
-      getter.arguments.first == UInt(bitPattern: ObjectIdentifier(root)) || own.certainty < .unknown
+      getter.arguments.first == UInt(bitPattern: ObjectIdentifier(root)) || own.certainty > .unknown
     guard hasOnlyTypes, let tables: [WitnessTable] = WitnessTable.all(in: getter.arguments) else {
-      return unnamed(at: getter.address, certainty: max(own.certainty, .unknown))
+      return unnamed(at: getter.address, certainty: min(own.certainty, .unknown))
     }
     let witnesses: [Witness] = getter.partIndex == 0 ? Self.witnesses(of: getter, in: tables) : []
     var names: [GetterName?] = witnesses.map(\.name)
     if isWholePath {
       let valueType: Any.Type = type(of: path).valueType
+      // A stored property of another type cannot be the one that the path reads.
       names.removeAll { name in
-        name.flatMap { Reflection.type(ofStoredProperty: $0.text[...], in: root) } ?? valueType != valueType
+        let storedType: Any.Type? = name.flatMap { Reflection.type(ofStoredProperty: $0.text[...], in: root) }
+        return storedType != nil && storedType != valueType
       }
     }
     var name: GetterName
     if case let first?? = names.first, names.allSatisfy({ $0?.text == first.text }) {
+      // If both agree, only the symbol of the key path's function shows whether generic code may see another property.
       name = first.text == own.text ? own : first
-    } else if own.certainty < .unknown, !hasSignature(symbol(at: getter.address), of: tables) {
+    } else if own.certainty > .unknown, !hasSignature(symbol(at: getter.address), of: tables) {
       name = unnamed(at: getter.address)
     } else {
       name = own

@@ -17,7 +17,7 @@ struct KeyPathParts {
   }
 
   private(set) var parts: [Part]
-  /// Whether several stored properties fit a part.
+  /// Whether several stored properties fit a part, or a part that looks stored may be a getter.
   private var isAmbiguous: Bool = false
 
   init(_ path: AnyKeyPath) {
@@ -52,21 +52,15 @@ struct KeyPathParts {
     joined { part in part.getter.map { "\(ProgramCode.identity(ofFunctionAt: $0.address))" } ?? String(part.described) }
   }
 
+  /// The certainty of the least certain part.
   var certainty: GetterName.Certainty {
-    max(parts.compactMap(\.getter?.name.certainty).max() ?? .exact, isAmbiguous ? .unknown : .exact)
+    min(parts.compactMap(\.getter?.name.certainty).min() ?? .exact, isAmbiguous ? .unknown : .exact)
   }
 
   /// The function behind each getter; nil if one of them is not known.
   var implementations: [UInt]? {
     let all: [UInt?] = parts.compactMap(\.getter).map(\.name.implementation)
     return all.contains(nil) ? nil : all.compactMap { $0 }
-  }
-
-  /// Whether a name has as many parts, and the same stored properties.
-  func fits(name other: String) -> Bool {
-    parts.elementsEqual(Self.split(other[...])) { own, given in
-      own.getter != nil || isAmbiguous || own.corrected ?? String(own.described) == given.described
-    }
   }
 
   private func joined(_ text: (Part) -> String) -> String { parts.map { text($0) + $0.suffix }.joined(separator: ".") }
@@ -93,9 +87,7 @@ struct KeyPathParts {
       let address: UInt = UInt(digits, radix: 16) ?? 0
       parts[index].getter = (address, .unnamed(at: address))
     }
-    if !hasGetters, !parts.isEmpty {
-      parts[0].getter = (0, GetterName(text: String(parts[0].described), certainty: .unknown))
-    }
+    isAmbiguous = true
   }
 
   // MARK: properties at one offset
@@ -114,7 +106,13 @@ struct KeyPathParts {
         if candidates.count != 1 { isAmbiguous = true }
         parts[index].corrected = candidates.last?.name
       }
-      guard let property: Property = candidates.last else { return }
+      guard let property: Property = candidates.last else {
+        // With an unknown layout, a getter that Darwin describes by its name is only recognized here.
+        if !KeyPathLayout.isKnown, !Reflection.storedProperties(of: owner).isEmpty {
+          parts[index].getter = (0, GetterName(text: String(parts[index].described), certainty: .unknown))
+        }
+        return
+      }
       owner = Self.unwrapped(property.type, times: parts[index].suffix.count)
     }
   }

@@ -26,8 +26,9 @@ enum Reflection {
 
   /// Empty unless the type is an enum without payloads, whose values are then the numbers of its cases.
   ///
-  /// An enum's descriptor has the distance to its field records at byte 16, and then its numbers of cases with and without a payload.
-  /// The records follow a header of 16 bytes. Each has 12 bytes, and ends with the distance to its name.
+  /// An enum's descriptor has the distance to its field records at byte 16, and then its numbers of cases with and
+  /// without a payload. The records follow a header of 16 bytes. Each has 12 bytes, and ends with the distance to its
+  /// name.
   static func cases<Key: CodingKey>(of type: Key.Type) -> [(name: String, value: Key)] {
     let metadata: UnsafeRawPointer = unsafeBitCast(type as Any.Type, to: UnsafeRawPointer.self)
     guard metadata.load(as: UInt.self) == enumKind, MemoryLayout<Key>.size <= 2 else { return [] }

@@ -99,7 +99,7 @@ struct CellReader {
       noteRounding(of: document.text(at: index), as: kind)
     case (.object, .other(let type?)):
       remarks.hasNestedObjects = true
-      nestedNames.append(index, of: document, as: type, to: &json)
+      appendNested(index, of: document, as: type, to: &json)
     case (.object, .text), (.object, .integer), (.object, .real), (.object, .date):
       try append(mongoValue: index, of: document, as: kind, to: &json)
     case (.array, .list(let element)):
@@ -112,6 +112,15 @@ struct CellReader {
       }
       json.append(UInt8(ascii: "]"))
     default: json += document.text(at: index)
+    }
+  }
+
+  /// A wrapper of mongoexport that cannot be read stays as it is, and the record's decoder then names its field.
+  private func appendNested(_ index: Int, of document: JSONDocument, as type: Any.Type, to json: inout [UInt8]) {
+    nestedNames.append(index, of: document, as: type, to: &json) { wrapper, kind in
+      var value: [UInt8] = []
+      do { try append(mongoValue: wrapper, of: document, as: kind, to: &value) } catch { return nil }
+      return value
     }
   }
 
@@ -212,6 +221,9 @@ struct CellReader {
     var quoted: [UInt8] = []
     RowText.append(quoting: text, to: &quoted)
     guard let type else { return isCSV && text.withUnsafeBytes({ try? JSONDocument($0) }) != nil ? text : quoted }
+    if numbers.mark != nil || !numbers.expectsPoint, isNumber(text, wrappedBy: type, quoted: quoted) {
+      return Array(try numbers.json(of: RowText.trimmed(text[...]), isInteger: false, warn: warn))
+    }
     let isNested: Bool = isCSV && (text.first == UInt8(ascii: "{") || text.first == UInt8(ascii: "["))
     let nested: [UInt8] = isNested ? withDeclaredNames(text, as: type) : text
     let forms: [[UInt8]] = isNested ? [nested, quoted] : [quoted, text]
@@ -222,11 +234,17 @@ struct CellReader {
     throw Malformed("is not \(WrittenValue.expectation(of: type))")
   }
 
+  /// Whether a text with a decimal mark or groups is meant for a type that is stored as a number, such as a price.
+  private func isNumber(_ text: [UInt8], wrappedBy type: any Decodable.Type, quoted: [UInt8]) -> Bool {
+    let hasMark: Bool = text.contains(UInt8(ascii: ".")) || text.contains(UInt8(ascii: ","))
+    return hasMark && !Self.decodes(quoted, as: type) && Self.decodes(Array("1".utf8), as: type)
+  }
+
   private func withDeclaredNames(_ text: [UInt8], as type: any Decodable.Type) -> [UInt8] {
     guard let document: JSONDocument = text.withUnsafeBytes({ try? JSONDocument($0) }) else { return text }
     var json: [UInt8] = []
     remarks.hasNestedObjects = true
-    nestedNames.append(0, of: document, as: type, to: &json)
+    appendNested(0, of: document, as: type, to: &json)
     return json
   }
 

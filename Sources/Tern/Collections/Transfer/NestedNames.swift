@@ -7,26 +7,34 @@ final class NestedNames {
   /// Reflection is too slow for each row.
   private var columnsByType: [ObjectIdentifier: [RecordColumn]] = [:]
 
-  /// Appends a value of the document. Only the names of its members change.
-  func append(_ index: Int, of document: JSONDocument, as type: Any.Type, to json: inout [UInt8]) {
-    DeepStack.run { write(index, of: document, as: CellKind(type), to: &json) }
+  /// Gives the JSON for an object that stands where the type has a text, a number or a date; nil keeps the object.
+  typealias Unwrap = (_ index: Int, CellKind) -> [UInt8]?
+
+  /// Appends a value of the document. Only the names of its members change, and the objects that `unwrap` replaces.
+  func append(_ index: Int, of document: JSONDocument, as type: Any.Type, to json: inout [UInt8], unwrap: Unwrap) {
+    DeepStack.run { write(index, of: document, as: CellKind(type), to: &json, unwrap: unwrap) }
   }
 
-  private func write(_ index: Int, of document: JSONDocument, as kind: CellKind, to json: inout [UInt8]) {
+  private func write(_ index: Int, of document: JSONDocument, as kind: CellKind, to json: inout [UInt8], unwrap: Unwrap) {
     switch (document.tokens[index].kind, kind) {
-    case (.object, .other(let type?)): writeObject(index, of: document, columns: columns(of: type), to: &json)
+    case (.object, .other(let type?)):
+      writeObject(index, of: document, columns: columns(of: type), to: &json, unwrap: unwrap)
+    case (.object, .text), (.object, .integer), (.object, .real), (.object, .date):
+      json += unwrap(index, kind) ?? Array(document.text(at: index))
     case (.array, .list(let element)):
       json.append(UInt8(ascii: "["))
       for child in document.children(of: index) {
         if child > index + 1 { json.append(UInt8(ascii: ",")) }
-        write(child, of: document, as: element, to: &json)
+        write(child, of: document, as: element, to: &json, unwrap: unwrap)
       }
       json.append(UInt8(ascii: "]"))
     default: json += document.text(at: index)
     }
   }
 
-  private func writeObject(_ index: Int, of document: JSONDocument, columns: [RecordColumn], to json: inout [UInt8]) {
+  private func writeObject(
+    _ index: Int, of document: JSONDocument, columns: [RecordColumn], to json: inout [UInt8], unwrap: Unwrap
+  ) {
     let members: [(index: Int, name: String)] = document.children(of: index).map { ($0, document.name(of: $0)) }
     var names: Set<String> = Set(members.map(\.name))
     // The names of an older version are not those of the present type.
@@ -40,7 +48,7 @@ final class NestedNames {
       if member.index > index + 2 { json.append(UInt8(ascii: ",")) }
       RowText.append(quoting: Array((column?.name ?? member.name).utf8), to: &json)
       json.append(UInt8(ascii: ":"))
-      write(member.index, of: document, as: column.map { CellKind($0.type) } ?? .other(nil), to: &json)
+      write(member.index, of: document, as: column.map { CellKind($0.type) } ?? .other(nil), to: &json, unwrap: unwrap)
     }
     json.append(UInt8(ascii: "}"))
   }

@@ -41,6 +41,13 @@ enum ImportedRow {
   case changed(Bytes)
   case skipped(Bytes)
   case expired
+
+  var key: Bytes? {
+    switch self {
+    case .added(let key), .changed(let key), .skipped(let key): key
+    case .expired: nil
+    }
+  }
 }
 
 /// Imports for a `RecordSchema` of any type.
@@ -115,9 +122,9 @@ extension RecordSchema: ImportingSchema {
     let decoded: Value? = json.withUnsafeBytes { bytes in
       try? RecordJSON.decode(Value.self, from: bytes, hasUnknownFields: &hasUnknownFields)
     }
-    guard let record: Value = try decoded ?? (matched == nil ? nil : Self.record(in: json)) else {
-      return try insertWithNewID(json, expiringIn: lifetime, &batch, in: db)
-    }
+    if decoded == nil, matched == nil { return try insertWithNewID(json, expiringIn: lifetime, &batch, in: db) }
+    // If the row does not fit the type, the second decoding throws an error that explains why.
+    let record: Value = try decoded ?? Self.record(in: json)
     let key: Key = try db.reader.key(record.id, self)
     if let matched, case let other = try db.reader.key(matched.id, self).name, other != key.name {
       throw Malformed("the row has the id of '\(key.name)', but matches '\(other)'")
@@ -129,10 +136,17 @@ extension RecordSchema: ImportingSchema {
     if old != nil, rule == .skip { return .skipped(key.name) }
 
     let updated: Value? = rule == .update ? matched : nil
-    let unknownFields: Bytes? = updated != nil ? old : hasUnknownFields ? Bytes(json) : nil
-    let stored: Bytes = try encode(record, at: key, final: versions.final(for: db), replacing: unknownFields)
+    // The members of this JSON that the type does not know are stored with the record.
+    let sourceOfUnknownFields: Bytes? = updated != nil ? old : hasUnknownFields ? Bytes(json) : nil
+    let stored: Bytes = try encode(record, at: key, final: versions.final(for: db), replacing: sourceOfUnknownFields)
     try checkReferences(of: record, storedAs: stored, at: key, before: updated, line: row.line, &batch, in: db)
-    if let old, old != stored { warnOfLostFields(of: old, at: key, becoming: record, by: row, &batch) }
+    if let old, old != stored {
+      warnOfLostFields(of: old, at: key, becoming: record, by: row, &batch)
+      if updated == nil, !hasUnknownFields, let path: String = unknownFieldPath(in: old.array) {
+        let text: String = "\(path), which the type does not know, was dropped; \(batch.advice.keepFields)"
+        batch.warnings.add(text, line: row.line)
+      }
+    }
     if updated != nil, lifetime == nil {
       try db.replace(key.name, stored)
     } else {
@@ -174,7 +188,10 @@ extension RecordSchema: ImportingSchema {
   /// The row's JSON with the id of the record, and perhaps with the fields that the row does not name.
   private func merged(_ row: RowConverter.Row, into record: Value, keepsOtherFields: Bool) throws -> [UInt8] {
     // The fields of another version have other meanings.
-    guard row.version == version else { return row.json }
+    guard row.version == version else {
+      guard keepsOtherFields else { return row.json }
+      throw Malformed("the row has version \(row.version) of the type, so it can replace a record, but not update it")
+    }
     let kept: [(name: String, value: ArraySlice<UInt8>)] = try presentFields(of: record).filter { field in
       !row.namedFields.contains(field.name) && (keepsOtherFields || field.name == row.idField)
     }
@@ -222,6 +239,8 @@ extension RecordSchema: ImportingSchema {
       if let error: TernError = broken.first { throw error }
       if hasDeferred, batch.references != .deferred { batch.deferredRows.append((line, key.name)) }
     }
+    // `check` skips the references that the old record has, too. So the record itself stands in for it if they are
+    // done.
     try db.check(record, json, at: key, old: defers ? record : before, self)
   }
 
@@ -237,13 +256,15 @@ extension RecordSchema: ImportingSchema {
     func isEmpty(_ json: ArraySlice<UInt8>?) -> Bool {
       json.map { json in ["null", "\"\""].contains { json.elementsEqual($0.utf8) } } ?? true
     }
-    guard row.version == version, let before = try? presentFields(of: decode(old.array, id: key.id)),
+    guard let before = try? presentFields(of: decode(old.array, id: key.id)),
       let after = try? presentFields(of: record)
     else { return }
     for field in before where !isEmpty(field.value) {
       let value: ArraySlice<UInt8>? = after.first { $0.name == field.name }?.value
       guard value != field.value else { continue }
-      if row.namedFields.contains(field.name) {
+      if row.version != version, !row.namedFields.contains(field.name) {
+        batch.warnings.add("\(field.name) was set by the migration of the row's older version", line: row.line)
+      } else if row.namedFields.contains(field.name) {
         guard isEmpty(row.value(of: field.name)) else { continue }
         batch.warnings.add("\(field.name): an empty cell has cleared the stored value", line: row.line)
       } else if batch.existing == .replace {

@@ -41,19 +41,35 @@ extension RecordCollection {
     var converter = RowConverter(schema, advice: .swift)
     var rules = ImportBatch()
     do { try apply(options, to: &converter, and: &rules) } catch { throw TernError(.configuration, "\(error)") }
+    var notations = JSONNotations(
+      of: schema.columns.map { DeclaredField(name: $0.name, typeName: $0.typeName) }, renames: converter.renames,
+      namesDecimalMark: options.decimalMark != nil, namesDateForm: options.dates != nil,
+      decimalRemedy: ImportAdvice.swift.decimalMark)
+    // The first line for each hash of a key. A transaction that runs again meets its lines a second time.
+    var firstLines: [UInt64: Int] = [:]
     var run = try BatchRun("import", self, migration: migration, at: site)
     // The batches before an error stay, so their warnings count, too.
     defer { report(rules.warnings.messages, to: options.onWarning) }
     return try await run.finish(InputSource(lines, total: nil) { $0.text }, progress) { line, db in
       var batch: ImportBatch = rules
+      do { try notations.examine(line.text, line: line.number) } catch { throw TernError(.notConvertible, "\(error)") }
       do {
         let row: RowConverter.Row = try line.text.withUnsafeBytes { try converter.convert($0, lineNumber: line.number) }
-        _ = try schema.store(row, &batch, in: db)
+        let outcome: ImportedRow = try schema.store(row, &batch, in: db)
+        if rules.existing != .refuse, let hash: UInt64 = outcome.key?.array.withUnsafeBytes({ XXH3.hash($0) }) {
+          if firstLines[hash, default: line.number] == line.number {
+            firstLines[hash] = line.number
+          } else {
+            let result: String = rules.existing == .skip ? "was skipped" : "has overwritten it"
+            batch.warnings.add("an earlier row has the same record, and this one \(result)", line: line.number)
+          }
+        }
       } catch {
         throw TernError(inLine: line.number, error)
       }
       batch.raiseCounter(in: db)
       rules.warnings = batch.warnings
+      rules.firstNewID = batch.firstNewID
       // A migration skips as many lines as it has counted, so an expired record counts, too.
       return true
     }
