@@ -1,3 +1,5 @@
+package import TernEngine
+
 /// Refuses rows of JSON whose texts have two notations in one field, such as `"12,5"` and `"1.234"`.
 ///
 /// JSON has a notation of its own for numbers, so texts are the exception. Unlike `ColumnNotations`, this type
