@@ -1,13 +1,16 @@
 internal import TernEngine
 internal import TernSharding
 
-/// Where the calls of a `KeyspaceLeading` go. Behind an instance's queue, `Dialect` tells the kinds of leaders apart.
+/// The destination of the calls of a `KeyspaceLeading`: an instance's commit queue, a Redis Cluster, or a user's own
+/// implementation. A commit queue may in turn talk to several kinds of leader, which `Dialect` distinguishes.
 enum Backend: Sendable {
-  /// Its queue or, after a mirror's switch, the mirror's target. `host` does not follow the switch.
+  /// A real node. Calls go to its commit queue or, after a mirror's switch, to the mirror's target. `host` is a handle
+  /// that always addresses the node itself, even after a switch.
   case node(Leader, host: any NodeLeading)
+  /// An instance of a simulated cluster.
   case simulated(any NodeLeading)
   case cluster(RedisClusterKeyspace)
-  /// A conformance from outside of this package.
+  /// A type from outside this package that conforms to `KeyspaceLeading`.
   case foreign(any KeyspaceLeading)
 
   init(_ leader: some KeyspaceLeading) {
@@ -19,7 +22,7 @@ enum Backend: Sendable {
     }
   }
 
-  /// The instance that has the commit queue. A Redis Cluster and a leader of the user's own have none.
+  /// The instance that owns the commit queue, or nil for a Redis Cluster or a user's own implementation.
   var host: (any NodeLeading)? {
     switch self {
     case .node(_, let host), .simulated(let host): host
@@ -27,7 +30,8 @@ enum Backend: Sendable {
     }
   }
 
-  /// nil in a simulation, where several versions of a program meet on one node.
+  /// The registry that checks the program's declared types. It is nil for a user's own implementation, and in a
+  /// simulation, where several versions of a program share one node.
   var types: TypeRegistry? {
     switch self {
     case .node(let leader, _): leader.node.types
@@ -36,6 +40,8 @@ enum Backend: Sendable {
     }
   }
 
+  /// Runs `here` if a node or a simulated instance has the data, and `there` if a Redis Cluster or a mirror's target
+  /// has them. Throws for a user's own implementation.
   @inline(__always)
   nonisolated(nonsending) func route<Value>(
     _ here: nonisolated(nonsending) (any NodeLeading) async throws -> Value,
@@ -49,9 +55,12 @@ enum Backend: Sendable {
     }
   }
 
-  /// - Parameter isOnce: the closure returns its stored result if it has been applied before
+  /// Runs the closure as one transaction, and returns its result.
+  ///
+  /// - Parameter isOnce: whether the closure is idempotent, because it returns its stored result if it was applied
+  ///   before
   nonisolated(nonsending) func transaction<Value>(
-    at site: CallSite, isOnce: Bool = false, _ body: (borrowing Writer) throws -> Value
+    at site: CallSite, isOnce: Bool = false, body: (borrowing Writer) throws -> Value
   )
     async throws -> Value
   {
@@ -59,7 +68,7 @@ enum Backend: Sendable {
       leader.obstacles?.noteDatabase(leader.database, of: .closure(site))
     }
     return try await route { host in
-      try await host.commitClosure(host.commitOptions, at: site, body).value
+      try await host.commitClosure(host.commitOptions, at: site, body: body).value
     } there: { cluster in
       let meter: CallMeter? = host?.meter(.transaction, at: site)
       defer { meter?.end() }
@@ -70,7 +79,8 @@ enum Backend: Sendable {
     }
   }
 
-  /// Runs commands as between `MULTI` and `EXEC`. A leader of the user's own runs them one by one.
+  /// Runs the commands atomically, as if between `MULTI` and `EXEC`. On a user's own implementation of
+  /// `KeyspaceLeading`, they run one by one instead.
   func replies(toTransaction requests: [KeyspaceRequest]) async throws -> [Result<Reply, TernError>] {
     switch self {
     case .node(let leader, _): return try await leader.replies(toTransaction: requests)
@@ -83,19 +93,19 @@ enum Backend: Sendable {
     }
   }
 
-  /// Whether a command writes; true if that is not known.
+  /// Returns whether the command writes. A command that cannot be looked up counts as a write.
   func writes(_ request: KeyspaceRequest) -> Bool {
     let table: CommandTable? = if case .cluster(let cluster) = self { cluster.table } else { host?.commandTable }
     return table.flatMap { try? request.writes(in: $0) } ?? true
   }
 
-  /// Changes the value of one key.
+  /// Reads, changes and writes the value of one key atomically.
   ///
   /// - Parameters:
-  ///   - prepare: makes an entry for a commit queue
-  ///   - body: does the same in a closure
+  ///   - prepare: computes the change from the key's old value, if the backend has a commit queue
+  ///   - body: makes the same change as a transaction closure, if the backend is a Redis Cluster
   nonisolated(nonsending) func change(
-    _ key: Bytes, at site: CallSite, _ prepare: (_ old: Bytes?, _ id: Int) throws -> KeyChange,
+    _ key: Bytes, at site: CallSite, prepare: (_ old: Bytes?, _ id: Int) throws -> KeyChange,
     orRun body: (borrowing Writer) throws -> Void
   ) async throws {
     if case .node(let leader, _) = self, leader.database != 0 {
@@ -104,20 +114,22 @@ enum Backend: Sendable {
     try await route { host in
       let meter: CallMeter? = host.meter(.update, at: site)
       defer { meter?.end() }
-      _ = try await host.commitChange(of: .value(of: key), plain: PlainLeader(leader: host), meter: meter, prepare)
+      _ = try await host.commitChange(
+        of: .value(of: key), plain: PlainLeader(leader: host), meter: meter, prepare: prepare)
     } there: {
       try await ClusterTransaction.perform(on: $0, body)
     }
   }
 
-  /// For the calls that a Redis Cluster cannot serve.
+  /// Runs a call that only a node can serve. Throws `refusal` if a Redis Cluster has the data.
   nonisolated(nonsending) func onNode<Value>(
-    otherwise refusal: TernError, _ body: nonisolated(nonsending) (any NodeLeading) async throws -> Value
+    otherwise refusal: TernError, body: nonisolated(nonsending) (any NodeLeading) async throws -> Value
   ) async throws -> Value {
     try await route(body) { _ in throw refusal }
   }
 
-  /// Tells a Redis Cluster of a type's references. A node's own collections reach it at the switch.
+  /// Declares a record type to the Redis Cluster that has the data, if there is one, so that it knows the type's
+  /// references. Types that a node declares before a mirror's switch are passed on during the switch.
   func declare(_ schema: any NamedSchema) {
     switch self {
     case .cluster(let cluster): cluster.declare(schema)
@@ -126,8 +138,9 @@ enum Backend: Sendable {
     }
   }
 
-  /// The key of a record with its bucket's tag, if the backend has buckets and the id decides about them.
-  func storedKey(of key: Bytes, _ schema: any PlacedSchema) -> Bytes {
+  /// Returns the key under which a record is stored. On a Redis Cluster, the key is prefixed with the hash tag of the
+  /// record's bucket, provided that the id alone determines the bucket. Otherwise the key is unchanged.
+  func storedKey(of key: Bytes, schema: any PlacedSchema) -> Bytes {
     guard case .cluster(let cluster) = self else { return key }
     let placement = RecordPlacement(schema, isRedisCluster: cluster.isRedisCluster)
     guard placement.isIndexed(key.array), !placement.isPartitioned else { return key }

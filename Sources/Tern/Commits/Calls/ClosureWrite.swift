@@ -4,28 +4,35 @@ internal import TernEngine
 internal import TernIndex
 internal import TernNode
 
-/// The attempts of a closure.
+/// The state of an awaited transaction closure, across all its attempts. Only the caller's task uses this state, and
+/// the closure runs under the node's lock.
 ///
-/// On the leader, it runs on the real data. A follower rehearses it on its own data, and sends what it has read and
-/// written. An error of the closure is validated like a result, since it may come from old data. In a
-/// `ContendedKeyQueue`, those data include the `PendingWrites` of the calls before it.
+/// On the leader, the closure runs on the real data. A follower *rehearses* it: the closure runs on the follower's data
+/// and is undone, and the follower sends the leader the writes and the *footprint*, which lists what the closure has
+/// read. If the closure throws, the leader still validates the footprint, since stale data may have caused the error.
+///
+/// Closures that compete for a key wait in a `ContendedKeyQueue`, where they may form a *chain*: each is rehearsed on
+/// top of the `PendingWrites` of the calls before it.
 final class ClosureWrite {
   typealias Body = (borrowing Writer) throws -> Void
 
-  /// After this many reruns, a closure no longer depends on the success of others.
+  /// After this many reruns, a closure stops joining chains, so that its success no longer depends on other calls.
   private static let chainedRunsMax: Int = 5
 
   private let host: any CommitHost
   private let site: CallSite
+  /// Whether the closure may be rehearsed on top of the pending writes of other calls.
   private var mayChain: Bool
-  /// See `ContentionHints.note`.
+  /// Whether the last rehearsal wrote the contended key in competition with another call. It feeds `ContentionHints`.
   private var hasCompeted: Bool = false
-  /// That of the last run.
+  /// The error of the closure's last run, or nil if that run succeeded.
   private var failure: (any Error)?
+  /// The new ids that the closure's rehearsals use. It is nil until the first rehearsal.
   private var ids: CallIDs?
-  /// The time that the leader has named for the next rehearsal.
-  private var time: Int64?
-  /// Ids that the caller has got before the closure.
+  /// The time at which the leader wants the next rehearsal to run, in milliseconds since 1970. The leader sets it when
+  /// it pauses all other writers for this call.
+  private var rehearsalTime: Int64?
+  /// The ids that the caller obtained before the closure ran. The leader checks them along with the closure's own ids.
   var usedIDs: [IDUse] = []
 
   init(_ host: any CommitHost, at site: CallSite, mayChain: Bool = false) {
@@ -34,9 +41,13 @@ final class ClosureWrite {
     self.mayChain = mayChain
   }
 
-  /// - Throws: the closure's error, when the leader has confirmed it
-  func attempt(_ call: CommitCall, _ driver: any CommitDriver, _ body: Body) throws -> CommitRequest? {
-    let (host, site): (any CommitHost, CallSite) = (host, site)
+  /// Handles the outcome of the call's previous request, and runs the closure if necessary. Returns the next request,
+  /// or nil when the write is done.
+  ///
+  /// - Throws: the closure's error, once the leader has confirmed that the closure saw current data
+  func attempt(_ call: CommitCall, driver: any CommitDriver, body: Body) throws -> CommitRequest? {
+    let host: any CommitHost = self.host
+    let site: CallSite = self.site
     switch call.outcome {
     case .verdict(.applied):
       if let failure { throw failure }
@@ -44,23 +55,26 @@ final class ClosureWrite {
         driver.state.lineHints.withLock { $0.note(call, hasCompeted: hasCompeted, at: site, now: call.times.resumed) }
       }
       return nil
-    case .verdict(.conflict(_, let named)): time = named
+    case .verdict(.conflict(_, let time)): rehearsalTime = time
     case .verdict(.ids(let last, let term)): ids?.take(last, term: term)
     case .verdict(.staleIDs):
       ids?.noteRefusal()
       if let request: CommitRequest = ids?.makeRequest() { return request }
     default: break
     }
-    if let key: Bytes = hintedLine(for: call, driver) {
-      call.reads = ClosureReads(KeyTracker(), Footprint())
+    if let key: Bytes = hintedKey(for: call, driver: driver) {
+      call.reads = ClosureReads(KeyTracker(), footprint: Footprint())
       return .line(key)
     }
     let request: CommitRequest?
     do {
       request = try host.withNode(of: driver, at: site) { pump in
         let (leader, sender): (LeaderView, Int) = pump.observeLeader()
-        guard leader.isHere || call.options.runsOnce else { return try rehearse(body, call, pump, for: leader.dialect) }
-        return try lead(body, call, pump, as: Reservations.Name(sender: sender, claim: call.claimName))
+        guard leader.isHere || call.options.runsOnce else {
+          return try rehearse(body, call: call, pump: pump, for: leader.dialect)
+        }
+        let name = Reservations.Name(sender: sender, claim: call.claimName)
+        return try runOnLeader(body, call: call, pump: pump, as: name)
       }
     } catch let error as TernError where error.passes(for: call.options) {
       return .pause(error.message)
@@ -69,25 +83,29 @@ final class ClosureWrite {
     return request
   }
 
-  private func hintedLine(for call: CommitCall, _ driver: any CommitDriver) -> Bytes? {
-    guard mayChain, !call.leader.isHere, call.leader.dialect == .batches, call.reads == nil, !call.options.runsOnce
-    else { return nil }
-    return driver.state.lineHints.withLock { $0.line(at: site, now: call.times.resumed) }
+  /// Returns the key that recent closures from this call site have competed for, if this closure should queue for that
+  /// key before its first rehearsal.
+  private func hintedKey(for call: CommitCall, driver: any CommitDriver) -> Bytes? {
+    let chainsOnFollower: Bool = mayChain && !call.leader.isHere && call.leader.dialect == .batches
+    guard chainsOnFollower else { return nil }
+    let awaitsFirstRehearsal: Bool = call.reads == nil && !call.options.runsOnce
+    guard awaitsFirstRehearsal else { return nil }
+    return driver.state.lineHints.withLock { $0.contendedKey(at: site, now: call.times.resumed) }
   }
 
-  /// Runs the closure in a transaction that can be undone, and notes its error.
+  /// Runs the closure and stores its error in `failure`. The caller must have begun a transaction that can be undone.
   private func run(
-    _ body: Body, _ call: CommitCall, _ pump: CommitPump, watch: inout KeyTracker?, _ growth: GrowthGuard?
+    _ body: Body, call: CommitCall, pump: CommitPump, tracker: inout KeyTracker?, growth: GrowthGuard?
   ) {
     let engine: Engine = pump.core.engine
     let start: Int = engine.effects.pendingBytes.count
     failure = nil
     do {
       try host.checkingSlots(at: site) { checked in
-        checked?.ranges = watch?.ranges
-        checked?.ids = watch?.ids
-        watch = checked ?? watch
-        try body(try Writer(engine, call.options.database, coder: pump.driver.coder, watch: watch))
+        checked?.ranges = tracker?.ranges
+        checked?.ids = tracker?.ids
+        tracker = checked ?? tracker
+        try body(try Writer(engine, call.options.database, coder: pump.driver.coder, watch: tracker))
       }
       if let error: CommandError = engine.hostTransactionFailure { throw error }
       if let error: CommandError = engine.memory.writeLimit.refusal(of: engine.effects.pendingBytes.count - start) {
@@ -99,37 +117,48 @@ final class ClosureWrite {
     }
   }
 
-  /// The closure's error, if it only says that this instance is not ready.
-  private var unreadiness: String? { (failure as? TernError).flatMap { $0.code == .loading ? $0.message : nil } }
+  /// The message of the closure's error if that error only says that this instance is not ready yet, and otherwise nil.
+  /// The call then pauses and tries again, instead of failing.
+  private var notReadyReason: String? { (failure as? TernError).flatMap { $0.code == .loading ? $0.message : nil } }
 
-  // MARK: this node leads
+  // MARK: running on the leader
 
-  private func lead(_ body: Body, _ call: CommitCall, _ pump: CommitPump, as name: Reservations.Name) throws
+  /// Runs the closure on the real data. If another call has reserved a key that the closure writes, the writes are
+  /// undone, and the returned request waits for that reservation.
+  private func runOnLeader(_ body: Body, call: CommitCall, pump: CommitPump, as name: Reservations.Name) throws
     -> CommitRequest?
   {
-    let (engine, referee): (Engine, Referee) = (pump.core.engine, Referee.of(pump.core))
+    let engine: Engine = pump.core.engine
+    let referee: Referee = Referee.of(pump.core)
     call.chains = false
     if let reason: String = pump.delay(call.options.durability, since: call.times.began) { return .pause(reason) }
-    if let pauser: Reservations.Name = referee.turns.pauser?.name, pauser != name { return .send(CommitEntry(.turn)) }
+    if let pauser: Reservations.Name = referee.turns.pauser?.name, pauser != name {
+      return .send(CommitEntry(.reservation))
+    }
     var departure: Flight.Departure?
     let request: CommitRequest? = try pump.transact(call.options.durability) {
       let db = try Writer(engine, call.options.database, coder: pump.driver.coder)
       for use in usedIDs where try !referee.sequences.accepts(use, in: db) {
         return .send(CommitEntry(.ids([IDRequest(counter: use.counter, count: 1)])))
       }
-      var watch: KeyTracker?
+      var tracker: KeyTracker?
       engine.beginHostTransaction(isUndoable: true)
-      run(body, call, pump, watch: &watch, GrowthGuard(engine))
-      if failure == nil, !call.options.runsOnce, let entry: CommitEntry = Self.turn(for: name, referee, engine) {
+      run(body, call: call, pump: pump, tracker: &tracker, growth: GrowthGuard(engine))
+      let yieldsToReservations: Bool = failure == nil && !call.options.runsOnce
+      if yieldsToReservations, let entry: CommitEntry = Self.reservationEntry(for: name, referee: referee, in: engine) {
         engine.rollBackHostTransaction()
         return .send(entry)
       }
       let hasEffects: Bool = failure == nil && engine.hasHostChanges
-      if failure == nil { engine.commitHostTransaction() } else { engine.rollBackHostTransaction() }
+      if failure == nil {
+        engine.commitHostTransaction()
+      } else {
+        engine.rollBackHostTransaction()
+      }
       referee.turns.leave(name)
       referee.turns.endBatch()
       if failure != nil, call.options.runsOnce { return nil }
-      if let unreadiness { return .pause(unreadiness) }
+      if let notReadyReason { return .pause(notReadyReason) }
       if !hasEffects, ShortcutPlants.has(.leaderReturnsUncommitted) { return nil }
       departure = pump.driver.withQueue { $0.adopt(call, hasEffects: hasEffects, pump.holds) }
       try referee.keep([.applied([])], as: departure?.batch.receipt, in: db)
@@ -142,19 +171,23 @@ final class ClosureWrite {
     return request
   }
 
-  /// An entry that waits for the keys that the closure has written; nil if no other call has claimed them.
-  private static func turn(for name: Reservations.Name, _ referee: Referee, _ engine: Engine) -> CommitEntry? {
+  /// Returns an entry that waits until the closure may write the keys that it has just changed, or nil if no other call
+  /// has reserved any of them.
+  private static func reservationEntry(for name: Reservations.Name, referee: Referee, in engine: Engine) -> CommitEntry?
+  {
     guard !referee.turns.isEmpty else { return nil }
     let keys: [Bytes] = referee.changedKeys(of: engine.effects.pendingBytes)
     guard let key: Bytes = referee.turns.reserved(among: keys, for: name) else { return nil }
-    let entry = CommitEntry(.turn)
+    let entry = CommitEntry(.reservation)
     entry.footprint.keys = keys.map { ($0, $0 == key ? .unchanged : .present) }
     return entry
   }
 
-  // MARK: another node leads
+  // MARK: rehearsing on a follower
 
-  private func rehearse(_ body: Body, _ call: CommitCall, _ pump: CommitPump, for dialect: Dialect) throws
+  /// Runs the closure on this follower's data and undoes it. Normally returns a request to send its writes and its
+  /// footprint to the leader.
+  private func rehearse(_ body: Body, call: CommitCall, pump: CommitPump, for dialect: Dialect) throws
     -> CommitRequest?
   {
     guard dialect != .plainCommands else { throw TernError.noTransactions }
@@ -163,15 +196,15 @@ final class ClosureWrite {
     let db = try Reader(engine, call.options.database, coder: pump.driver.coder)
     let clockOffset: Int64 = engine.leaderClockOffset
     defer { engine.leaderClockOffset = clockOffset }
-    if let time: Int64 = time.take() { engine.leaderClockOffset = time &- engine.now }
+    if let time: Int64 = rehearsalTime.take() { engine.leaderClockOffset = time &- engine.now }
     engine.programCalls &+= 1
     ids = ids ?? CallIDs(on: pump.core)
     if dialect != .batches { mayChain = false }
     var pending: PendingWrites? = mayChain ? call.pendingWrites.take() : nil
     ids?.beginRun(on: pump.core, after: pending?.guessedIDs ?? [:])
-    var watch: KeyTracker? = KeyTracker()
-    watch?.ranges = RangeReads()
-    watch?.ids = dialect == .batches ? ids : nil
+    var tracker: KeyTracker? = KeyTracker()
+    tracker?.ranges = RangeReads()
+    tracker?.ids = dialect == .batches ? ids : nil
     let database: TernEngine.Database = db.database
     var pendingByteCount: Int = 0
     var writes: PendingWrites?
@@ -181,34 +214,46 @@ final class ClosureWrite {
       let start: Int = engine.effects.pendingBytes.count
       if let keys: [Bytes] = pending?.keys { pending?.store(keys, in: database) }
       pendingByteCount = engine.effects.pendingBytes.count - start
-      run(body, call, pump, watch: &watch, nil)
-      // A nested command that fails can only be undone alone if nothing was written before it.
+      run(body, call: call, pump: pump, tracker: &tracker, growth: nil)
+      // A failed nested command can only be undone by itself if nothing was written before it in the transaction. The
+      // pending writes count as earlier writes, so such a closure must run again without them.
       needsOwnSavepoint = engine.hostTransactionFailure != nil
       guard mayChain, call.line != nil else { return }
-      let own = UnsafeRawBufferPointer(rebasing: engine.effects.pendingBytes.dropFirst(start + pendingByteCount))
-      writes = failure == nil ? PendingWrites(effects: own, ids: ids?.uses ?? [], in: database) : PendingWrites()
+      let ownEffects = UnsafeRawBufferPointer(rebasing: engine.effects.pendingBytes.dropFirst(start + pendingByteCount))
+      writes = failure == nil ? PendingWrites(effects: ownEffects, ids: ids?.uses ?? [], in: database) : PendingWrites()
     }
+    // The first effects stored the pending writes of other calls, which send those writes themselves.
     effects.removeFirst(min(pendingByteCount, effects.count))
-    if let unreadiness { return .pause(unreadiness) }
+    if let notReadyReason { return .pause(notReadyReason) }
     if failure != nil, TransactionPlants.has(.trustsErrors) { return nil }
-    if failure == nil, ids?.expectsRefusal == true, let request: CommitRequest = ids?.makeRequest() { return request }
+    let shouldAskForIDs: Bool = failure == nil && ids?.expectsRefusal == true
+    if shouldAskForIDs, let request: CommitRequest = ids?.makeRequest() { return request }
     let entry = CommitEntry(.effects(failure == nil ? effects : []))
-    if let watch { entry.footprint = Footprint(watch, in: db, at: pump.core.position) }
+    if let tracker { entry.footprint = Footprint(tracker, in: db, at: pump.core.position) }
     if failure == nil { entry.ids = usedIDs + (ids?.uses ?? []) }
     entry.isSingleCommit = dialect == .singleCommits
     entry.writes = writes
-    hasCompeted =
-      call.line.map { writes?.values[$0] != nil && (call.reruns > 0 || pending?.values[$0] != nil) } ?? false
-    if let pending, let watch, needsOwnSavepoint || !entry.footprint.rebase(onto: pending, watch, in: database) {
-      mayChain = false
-      call.counts.earlyRuns += 1
-      return .line(call.line ?? "")
+    if let contendedKey: Bytes = call.line, writes?.values[contendedKey] != nil {
+      hasCompeted = call.reruns > 0 || pending?.values[contendedKey] != nil
+    } else {
+      hasCompeted = false
+    }
+    if let pending, let tracker {
+      let canFollowChain: Bool =
+        !needsOwnSavepoint && entry.footprint.rebase(onto: pending, tracker: tracker, in: database)
+      guard canFollowChain else {
+        // Queue for the key again, and rehearse the closure without pending writes next time.
+        mayChain = false
+        call.counts.earlyRuns += 1
+        return .line(call.line ?? "")
+      }
     }
     call.chains = false
-    if mayChain, let watch {
-      let reads = ClosureReads(watch, entry.footprint)
+    if mayChain, let tracker {
+      let reads = ClosureReads(tracker, footprint: entry.footprint)
       call.reads = reads
-      // One that could not follow itself, as with a hot hash, takes its turns alone.
+      // If a second run of this closure could not build on the first run's writes, as when both use the same hash,
+      // chaining is useless. Such a closure goes through the key's queue alone.
       call.chains = call.reruns < Self.chainedRunsMax && writes?.admits(reads) != false
     }
     return .send(entry)
@@ -216,8 +261,10 @@ final class ClosureWrite {
 }
 
 extension CommitHost {
+  /// Commits the closure as one transaction. Returns its result, and the leader's position in the log after the write
+  /// if the leader has reported it.
   nonisolated(nonsending) func commitClosure<Value>(
-    _ options: CommitOptions, at site: CallSite, _ body: (borrowing Writer) throws -> Value
+    _ options: CommitOptions, at site: CallSite, body: (borrowing Writer) throws -> Value
   ) async throws -> (value: Value, position: HistoryPosition?) {
     let write = ClosureWrite(self, at: site, mayChain: true)
     let meter: CallMeter? = meter(.transaction, at: site)
@@ -226,7 +273,7 @@ extension CommitHost {
     var position: HistoryPosition?
     try await commit(options) { call, driver in
       position = call.position
-      return try write.attempt(call, driver) { value = try meter.run(writing: $0, body) }
+      return try write.attempt(call, driver: driver) { value = try meter.run(writing: $0, body) }
     }
     return (try Node.result(value), position)
   }

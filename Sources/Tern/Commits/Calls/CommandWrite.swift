@@ -1,30 +1,36 @@
 package import TernEngine
 internal import TernNode
 
-/// The attempts of commands, which have no conditions.
+/// The state of an awaited write that consists of commands, across all its attempts. The leader runs the commands
+/// without checking any conditions. Only the caller's task uses this state.
 package struct CommandWrite {
-  /// Keeps its result as a Swift value.
+  /// Does the work of the commands directly on the leader's engine. The closure stores its own result as a Swift value,
+  /// so no reply is encoded.
   package typealias LocalWork = (Engine) throws -> Void
 
   package private(set) var options: CommitOptions
   private let makeBatch: () throws -> ForwardedBatch
   private let localWork: LocalWork?
+  /// The encoded commands, or nil while `makeBatch` has not been needed.
   private var batch: ForwardedBatch?
-  /// It has no replies if `localWork` has run instead.
+  /// The replies and the consistency token of the finished write. There are no replies if `localWork` ran instead of
+  /// the commands.
   package private(set) var outcome: ForwardedBatch.Outcome = ForwardedBatch.Outcome(replies: [], token: nil)
 
-  /// - Parameter localWork: runs instead of the commands if this instance leads
-  package init(_ batch: ForwardedBatch, _ options: CommitOptions, localWork: LocalWork? = nil) {
+  /// Creates a write of commands that are already encoded.
+  ///
+  /// - Parameter localWork: runs instead of the commands if this instance is the leader
+  package init(_ batch: ForwardedBatch, options: CommitOptions, localWork: LocalWork? = nil) {
     self.init(options, isRepeatable: batch.isRepeatable, localWork: localWork) { batch }
     self.batch = batch
     self.options.wantsToken = batch.wantsToken
     if batch.outlivesCancellation { self.options.cancellation = .endsUnsentCall }
   }
 
-  /// For a custom command, which is only encoded if it has to be sent.
+  /// Creates a write of a custom command. `makeBatch` encodes the command, and is not called if `localWork` suffices.
   package init(
     _ options: CommitOptions, isRepeatable: Bool, localWork: LocalWork?,
-    _ makeBatch: @escaping () throws -> ForwardedBatch
+    makeBatch: @escaping () throws -> ForwardedBatch
   ) {
     self.options = options
     self.options.outwaitsRefusals = isRepeatable
@@ -32,6 +38,7 @@ package struct CommandWrite {
     self.makeBatch = makeBatch
   }
 
+  /// Handles the outcome of the call's previous request. Returns the next request, or nil when the write is done.
   package mutating func attempt(_ call: CommitCall) throws -> CommitRequest? {
     switch call.outcome {
     case .verdict(.applied(let replies)): outcome.replies = try results(in: replies)
@@ -41,18 +48,24 @@ package struct CommandWrite {
       return .send(entry)
     default:
       if case .at = call.leader.place, batch == nil { batch = try makeBatch() }
-      // `CommitBatch.keepsLeases` needs the command's name.
+      // An asynchronous write is encoded even on the leader, because `CommitBatch.keepsLeases` reads the command's
+      // name.
       if options.durability == .async, batch == nil { batch = try? makeBatch() }
       return .send(entry)
     }
-    if outcome.replies.count == 1, case .failure(let error) = outcome.replies[0], !error.isOutcomeUnknown,
-      error.serverCode == NotLeading.indexing || error.mayPass && options.outwaitsRefusals
-        || call.leader.awaitsSuccessor(after: error, options)
-    {
+    if outcome.replies.count == 1, case .failure(let error) = outcome.replies[0], shouldRetry(call, after: error) {
       return .pause(error.message)
     }
     outcome.token = call.position.map(ConsistencyToken.init)
     return nil
+  }
+
+  /// Returns whether the error is temporary and the command was certainly not applied, so that it can be sent again.
+  private func shouldRetry(_ call: CommitCall, after error: TernError) -> Bool {
+    guard !error.isOutcomeUnknown else { return false }
+    if error.serverCode == NotLeading.indexing { return true }
+    if error.mayPass, options.outwaitsRefusals { return true }
+    return call.leader.awaitsSuccessor(after: error, options)
   }
 
   private var entry: CommitEntry {
@@ -81,7 +94,7 @@ extension CommitHost {
 }
 
 extension KeyspaceRequest {
-  /// Appends the command as RESP.
+  /// Appends the command to `output` in RESP encoding.
   func encode(into output: inout [UInt8]) {
     if output.isEmpty { output.reserveCapacity(bytes.count + 16 * ends.count) }
     RESPCommand.header("*", ends.count, into: &output)

@@ -1,40 +1,44 @@
 internal import TernEngine
 
-/// A change of one string key, such as a record. It becomes an entry without a rehearsal.
+/// A conditional write of one string key, such as a record. Unlike a closure, it can usually be turned into a
+/// `CommitEntry` directly, without first running on this instance's data (a rehearsal).
 struct KeyChange {
   enum Action {
-    /// Only the condition is checked.
+    /// Writes nothing, so the leader only checks the condition.
     case nothing
     case delete
-    /// With the condition `equal`, the key keeps its lifetime.
+    /// Stores the value. With the condition `equal`, the key keeps its expiry time.
     case set(Bytes)
   }
 
   enum Condition {
     case any
-    /// If the key exists, the call returns false.
+    /// The key must not exist. If it does, nothing is written and the call returns false.
     case new
-    /// Otherwise the call makes another attempt.
+    /// The key must hold this value, or be absent if the value is nil. Otherwise the call makes another attempt.
     case equal(Bytes?)
   }
 
   let key: Bytes
   var action: Action
   var condition: Condition = .any
-  /// The lifetime; 0 for none.
+  /// The key's time to live in milliseconds, or 0 if it does not expire.
   var milliseconds: Int64 = 0
-  /// Keys that must exist.
+  /// The keys of the records that the new value refers to. The write only applies if they all exist.
   var references: [Bytes] = []
-  /// Another key that must have this value.
+  /// A further condition: another key that must hold the given value, or be absent if the value is nil.
   var dependency: (key: Bytes, value: Bytes?)?
+  /// The unique indexes that the leader must enforce, in the format of `RecordSchema.uniqueIndexes`.
   var uniqueIndexes: String = ""
+  /// The record ids that the write uses, which their counter must not hand out again.
   var ids: [IDUse] = []
-  /// Makes the same checks on this instance's data, for a leader that cannot, and to explain a missing reference.
+  /// Checks the record's rules, such as unique indexes and references, on this instance's data. It only runs when the
+  /// change is run as a closure: if the leader cannot make the checks, or to explain a missing reference.
   var check: ((borrowing Writer) throws -> Void)?
-  /// `check` knows rules that the leader does not.
+  /// Whether the change must run as a closure, because `check` enforces rules that the leader does not know.
   var needsRehearsal: Bool = false
 
-  /// Empty if there is none.
+  /// The action as a RESP-encoded SET or DEL. It is empty if the action writes nothing.
   private var command: [UInt8] {
     guard case .set(let value) = action else {
       return if case .delete = action { RESPCommand.encode([Array("DEL".utf8), key.array]) } else { [] }
@@ -45,7 +49,7 @@ struct KeyChange {
       case .new: "$2\r\nNX\r\n"
       case .equal: "$7\r\nKEEPTTL\r\n"
       }
-    // Appending to an array would take as long as encoding a short record.
+    // The buffer is filled directly, because appending to an array would cost as much as encoding a short record.
     return [UInt8](unsafeUninitializedCapacity: key.count + value.count + 128) { room, count in
       guard let start: UnsafeMutablePointer<UInt8> = room.baseAddress else { return }
       @inline(__always)
@@ -62,7 +66,8 @@ struct KeyChange {
         add("\r\n")
       }
       add("*")
-      count += Decimal.write(3 + (option.utf8CodeUnitCount > 0 ? 1 : 0) + (milliseconds > 0 ? 2 : 0), to: start + count)
+      let wordCount: Int64 = 3 + (option.utf8CodeUnitCount > 0 ? 1 : 0) + (milliseconds > 0 ? 2 : 0)
+      count += Decimal.write(wordCount, to: start + count)
       add("\r\n$3\r\nSET\r\n")
       add(bulk: key.array)
       add(bulk: value.array)
@@ -73,6 +78,7 @@ struct KeyChange {
     }
   }
 
+  /// A new entry that asks the leader to check the conditions and apply the change.
   var entry: CommitEntry {
     let entry = CommitEntry(.effects(command))
     if case .equal(let old) = condition, !TransactionPlants.has(.ignoresOldValues) {
@@ -90,13 +96,14 @@ struct KeyChange {
     return entry
   }
 
-  /// The same as a closure. Returns false if the key of a new value exists.
+  /// Applies the change inside a transaction closure, instead of sending `entry`. Returns false if the condition is
+  /// `new` and the key already exists.
   func apply(in db: borrowing Writer) throws -> Bool {
     switch condition {
     case .any: break
     case .new: if db.exists(key) { return false }
     case .equal(let old):
-      // With this code, the call pauses and begins again.
+      // The error code `loading` makes the call pause and then start a new attempt, instead of failing.
       guard try db.get(key, as: Bytes.self) == old else { throw TernError(.loading, "others wrote '\(key)'") }
     }
     try check?(db)

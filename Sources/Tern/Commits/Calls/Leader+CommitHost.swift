@@ -3,6 +3,9 @@ internal import TernDrivers
 internal import TernEngine
 internal import TernNode
 
+// Connects awaited writes to a real node: its commit queue, its lock and its profile. A task must not block a thread of
+// Swift's cooperative pool, so it reserves the node's lock if that is free, and otherwise suspends in the commit queue.
+
 extension Leader: CommitHost {
   package var commitOptions: CommitOptions { CommitOptions(database: database, limit: limit, durability: durability) }
   package var checksSlots: Bool { node.closures.watchesKeys }
@@ -24,39 +27,45 @@ extension Leader: CommitHost {
     if !node.host.isServing { node.explainTimeout(of: call) }
   }
 
-  package func withNode(of driver: any CommitDriver, at site: CallSite?, _ body: (CommitPump) throws -> CommitRequest?)
+  package func withNode(of driver: any CommitDriver, at site: CallSite?, body: (CommitPump) throws -> CommitRequest?)
     throws
     -> CommitRequest?
   {
     guard !node.isStarting else { return .pause("this node is still starting") }
-    let (host, thread): (NodeHost, UInt) = (node.host, HostThread.current)
+    let host: NodeHost = node.host
+    let thread: UInt = HostThread.current
     try node.check(thread)
     guard node.commands.commits.reserveLock() else { return .lock }
     var request: CommitRequest?
-    var held: Int64 = 0
+    var lockHoldTime: Int64 = 0
     guard host.enterClosure(writes: false, thread: thread) else { throw Node.deadlock }
     defer {
       host.holder.store(0, ordering: .relaxed)
-      // The driver sends the log of several closures together.
-      if case .commit? = request, host.core.offersQuorum { host.exitCoreWithoutEffects() } else { host.exitCore() }
-      if let site { node.closures.note(held, site) }
+      if case .commit? = request, host.core.offersQuorum {
+        // Do not send the log to the followers yet. The commit driver sends the writes of several closures together.
+        host.exitCoreWithoutEffects()
+      } else {
+        host.exitCore()
+      }
+      if let site { node.closures.note(lockHoldTime, site) }
     }
-    request = try node.closures.timed(&held) {
+    request = try node.closures.timed(&lockHoldTime) {
       try body(CommitPump(driver, host.core, time: host.clock.wallMilliseconds()))
     }
     return request
   }
 
-  package func checkingSlots<Value>(at site: CallSite, _ body: (KeyTracker?) throws -> Value) throws -> Value {
+  package func checkingSlots<Value>(at site: CallSite, body: (KeyTracker?) throws -> Value) throws -> Value {
     try node.closures.checkingSlots(of: .closure(site), body)
   }
 }
 
 extension Node {
-  /// Runs `body`, which takes the node's lock once, at a moment when the lock is free. Until then the task is
-  /// suspended.
+  /// Suspends the task until the node's lock is free, reserves the lock, and runs `body`, which must take the lock
+  /// once.
   ///
-  /// - Throws: errors of `body`; `unavailable` at `end`; `CancellationError` if the task is cancelled while it waits.
+  /// - Throws: the errors of `body`; `unavailable` if the lock is still busy at the deadline `end`; `CancellationError`
+  ///   if the task is cancelled while it waits.
   package nonisolated(nonsending) func whenUnlocked<Value>(
     until end: ContinuousClock.Instant? = nil, _ body: () throws -> Value
   )
@@ -65,8 +74,10 @@ extension Node {
     if isStarting { try await awaitStart(until: end) }
     var waiting: CommitCall?
     defer { if let waiting { commands.commits.end(waiting) } }
-    // In the first two cases, `body` throws.
-    while host.isServing, !host.isInUse(by: HostThread.current), !host.reserveLock() {
+    while true {
+      // Waiting is pointless if the node is not serving or this thread is already inside it. `body` then throws.
+      let mayWait: Bool = host.isServing && !host.isInUse(by: HostThread.current)
+      guard mayWait, !host.reserveLock() else { break }
       let call: CommitCall =
         try waiting
         ?? commands.commits.begin(

@@ -1,16 +1,19 @@
-/// What the last rehearsal of a closure has used. Its line expects the same of the next one.
+/// The data that a closure used in its last rehearsal, which is a trial run on a follower. A `ContendedKeyQueue`
+/// assumes that the next rehearsal uses the same data, to decide whether the closure can build on pending writes.
 struct ClosureReads {
+  /// The keys that the closure read or wrote.
   let keys: [Bytes]
-  /// See `KeyTracker.fields`.
+  /// For each key of which the closure read only certain hash fields, the names of those fields.
   let fields: [Bytes: [Bytes]]
-  /// Any write of these keys is a conflict, whatever value it leaves.
+  /// The keys for which any write is a conflict, even a write that leaves the same value.
   let dependencies: [Bytes]
+  /// The ranges of keys that the closure's queries covered.
   let regions: [Footprint.Region]
 
-  init(_ watch: KeyTracker, _ footprint: Footprint) {
-    keys = watch.keys
-    fields = watch.fields
-    dependencies = watch.dependencies
+  init(_ tracker: KeyTracker, footprint: Footprint) {
+    keys = tracker.keys
+    fields = tracker.fields
+    dependencies = tracker.dependencies
     regions = footprint.regions
   }
 }

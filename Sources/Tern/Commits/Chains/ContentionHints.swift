@@ -1,8 +1,11 @@
-/// The places in the program whose closures all compete for the same key. They join its `ContendedKeyQueue` before
-/// their first run, which would otherwise only serve to find that key. A wrong hint costs time, and nothing else. Times
-/// are steady milliseconds.
+/// Remembers the call sites whose closures all compete for the same key.
+///
+/// A closure from such a call site joins the key's `ContendedKeyQueue` before its first run. Without the hint, that run
+/// would be wasted on discovering the key. A wrong hint only costs time. Times are milliseconds of the steady clock. A
+/// mutex in `CommitState` guards the hints.
 struct ContentionHints {
-  private struct Place: Hashable {
+  /// A call site as a dictionary key. The file is identified by the address of its name, which is cheap to hash.
+  private struct SiteID: Hashable {
     let file: UInt
     let line: UInt
 
@@ -14,35 +17,41 @@ struct ContentionHints {
 
   private struct Hint {
     let key: Bytes
-    /// So many closures in a row have used the key.
+    /// The number of consecutive closures from the call site that have used the key.
     var streak: Int = 0
+    /// The time at which the hint expires, unless further competition for the key renews it.
     var end: Int64 = .min
   }
 
+  /// A hint is only followed after this many consecutive closures have used its key.
   private static let streakMin: Int = 8
-  private static let milliseconds: Int64 = 200
-  private static let placesMax: Int = 1024
+  /// How long a hint stays valid after the last competition for its key.
+  private static let lifetimeMilliseconds: Int64 = 200
+  private static let callSitesMax: Int = 1024
 
-  private var hints: [Place: Hint] = [:]
+  private var hints: [SiteID: Hint] = [:]
 
-  func line(at site: CallSite, now: Int64) -> Bytes? {
-    guard let hint: Hint = hints[Place(site)], hint.streak >= Self.streakMin, now < hint.end else { return nil }
-    return hint.key
+  /// Returns the key that closures from the call site currently compete for, or nil if there is no valid hint.
+  func contendedKey(at site: CallSite, now: Int64) -> Bytes? {
+    guard let hint: Hint = hints[SiteID(site)] else { return nil }
+    let isValid: Bool = hint.streak >= Self.streakMin && now < hint.end
+    return isValid ? hint.key : nil
   }
 
-  /// A rehearsed closure has committed.
+  /// Updates the call site's hint after a closure that ran on this follower has committed.
   ///
-  /// - Parameter hasCompeted: it has written the key of its line, and so had another call
+  /// - Parameter hasCompeted: whether both this closure and another call wrote the key that the closure queued for
   mutating func note(_ call: CommitCall, hasCompeted: Bool, at site: CallSite, now: Int64) {
     guard hasCompeted || !hints.isEmpty else { return }
-    let place = Place(site)
-    guard var hint: Hint = hints[place] ?? call.line.map({ Hint(key: $0) }) else { return }
-    guard call.chains, call.reads?.keys.contains(hint.key) == true, hints.count <= Self.placesMax else {
-      hints[place] = nil
+    let siteID = SiteID(site)
+    guard var hint: Hint = hints[siteID] ?? call.line.map({ Hint(key: $0) }) else { return }
+    let confirmsHint: Bool = call.chains && call.reads?.keys.contains(hint.key) == true
+    guard confirmsHint, hints.count <= Self.callSitesMax else {
+      hints[siteID] = nil
       return
     }
     hint.streak += 1
-    if hasCompeted, call.line == hint.key { hint.end = now + Self.milliseconds }
-    hints[place] = hint
+    if hasCompeted, call.line == hint.key { hint.end = now + Self.lifetimeMilliseconds }
+    hints[siteID] = hint
   }
 }

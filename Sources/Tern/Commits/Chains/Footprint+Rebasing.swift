@@ -1,20 +1,26 @@
 internal import TernEngine
 internal import TernIndex
 
-/// The conditions of a closure that was rehearsed on `PendingWrites`.
-///
-/// A pending key is compared by its value. A range cannot be, since the leader only checks that nothing in it has
-/// changed. So the old and new index entries of a pending record are cut out of the range, and the record is compared
-/// instead. An entry contains its record's id, so no other record can hide in such a gap.
+// Adjusts the footprint of a closure, which is the set of conditions that the leader checks, after a follower has run
+// the closure on top of the `PendingWrites` of earlier calls.
+//
+// The leader applies those writes first, and they must not count as conflicts. For a single key, the condition
+// therefore becomes "the key has its pending value". An index range has no such condition, since the leader only checks
+// that nothing in the range has changed. So the old and new index entries of each pending record are cut out of the
+// range, leaving *gaps*, and the record's value is compared instead. An index entry contains its record's id, so no
+// other record can fall into a gap.
+
 extension Footprint {
+  /// The bounds of one index entry that is cut out of a range, with the key of the entry's record.
   private typealias Gap = (key: Bytes, tree: Int, bounds: ByteRange)
 
-  /// Returns false if conditions cannot express what the closure has seen.
+  /// Rewrites the conditions so that they hold once the pending writes are applied. Returns false if no conditions can
+  /// express what the closure has seen.
   ///
-  /// - Parameter database: as it was before the rehearsal, like the footprint
-  mutating func rebase(onto pending: PendingWrites, _ watch: KeyTracker, in database: TernEngine.Database) -> Bool {
-    guard pending.admits(ClosureReads(watch, self)) else { return false }
-    var seen: [Bytes] = watch.keys + watch.references
+  /// - Parameter database: the data without the pending writes and the closure's writes, as used to build the footprint
+  mutating func rebase(onto pending: PendingWrites, tracker: KeyTracker, in database: TernEngine.Database) -> Bool {
+    guard pending.admits(ClosureReads(tracker, footprint: self)) else { return false }
+    var seen: [Bytes] = tracker.keys + tracker.references
     for index in regions.indices {
       let changed: [Bytes] = pending.keys(withPrefix: regions[index].prefix)
       guard !changed.isEmpty else { continue }
@@ -29,7 +35,8 @@ extension Footprint {
     return true
   }
 
-  /// Returns the keys that had or will have an entry in the ranges.
+  /// Cuts the old and new index entries of the pending keys out of the region's ranges. Returns the keys whose values
+  /// the leader must compare instead, or nil if this instance has no usable indexes for the region.
   private static func cut(
     _ keys: [Bytes], of pending: PendingWrites, from region: inout Region, in database: TernEngine.Database
   )
@@ -45,23 +52,26 @@ extension Footprint {
     }
     guard let new, let view: IndexView = indexes() else { return nil }
     let gaps: [Gap] = (entries(of: keys, in: view) + new.entries).filter { gap in
-      original.ranges.contains { overlaps(gap, $0) }
+      original.ranges.contains { overlaps(gap, range: $0) }
     }
     .sorted { $0.bounds.lower.lexicographicallyPrecedes($1.bounds.lower) }
     region.ranges = original.ranges.flatMap { range in
-      let parts: [ByteRange] = range.bounds.parts(between: gaps.filter { overlaps($0, range) }.map(\.bounds))
+      let parts: [ByteRange] = range.bounds.parts(between: gaps.filter { overlaps($0, range: range) }.map(\.bounds))
       return parts.map { (range.tree, $0, view.entryCount(tree: range.tree, in: $0) ?? 0) }
     }
-    // An unreadable record has no entries, but decides whether a query fails.
+    // An unreadable record has no index entries, but it can make a query fail. So if there is such a record, all
+    // pending keys are compared, and not only those with an entry in the ranges.
     return view.unreadableCount + new.unreadableCount > 0 ? keys : gaps.map(\.key)
   }
 
-  private static func overlaps(_ gap: Gap, _ range: TreeRange) -> Bool {
-    gap.tree == range.tree && gap.bounds.lower.lexicographicallyPrecedes(range.bounds.upper)
+  private static func overlaps(_ gap: Gap, range: TreeRange) -> Bool {
+    guard gap.tree == range.tree else { return false }
+    return gap.bounds.lower.lexicographicallyPrecedes(range.bounds.upper)
       && range.bounds.lower.lexicographicallyPrecedes(gap.bounds.upper)
   }
 
-  /// See `Postings` for the form of the entries.
+  /// Returns a gap for each index entry of the records at these keys, including their entries in the tree of ids.
+  /// `Postings` describes the byte layout of an entry.
   private static func entries(of keys: [Bytes], in view: IndexView) -> [Gap] {
     var gaps: [Gap] = []
     for key in keys {
@@ -78,9 +88,10 @@ extension Footprint {
 }
 
 extension ByteRange {
-  /// The last part stays even if it is empty, since a region without ranges covers its whole collection.
+  /// Returns the parts of this range that lie outside the gaps. The last part is kept even if it is empty, because a
+  /// region without any ranges would cover its whole collection.
   ///
-  /// - Parameter gaps: sorted, and either equal or disjoint
+  /// - Parameter gaps: ranges in ascending order, of which any two are either equal or disjoint
   fileprivate func parts(between gaps: [ByteRange]) -> [ByteRange] {
     var parts: [ByteRange] = []
     var start: [UInt8] = lower

@@ -2,16 +2,18 @@ internal import TernEngine
 internal import TernIndex
 internal import TernNode
 
-/// Entries that the leader judges in one transaction, and their encoding.
+/// The entries that the leader checks and applies in one transaction, and their wire format.
 ///
-/// A batch without entries is an *inquiry*. It returns the verdicts of the batch with its receipt, and if that has not
-/// arrived, ensures that it is never applied.
+/// The batch's *receipt* names the key in which the leader stores its decisions. A batch without entries is an
+/// *inquiry*, which is sent after a lost answer. The leader answers it with the decisions of the earlier batch that had
+/// the same receipt. If that batch has not arrived, the inquiry ensures that it is never applied.
 struct CommitBatch {
-  /// Tells the claims of different processes apart.
+  /// Identifies the sending process, so that the leader can tell apart equally named claims of different processes.
   var sender: Int
   var receipt: Receipt?
   var entries: [CommitEntry]
 
+  /// The batch in its wire format, which `init(packed:)` reads.
   var packed: [UInt8] {
     var writer = PackedWriter()
     writer.bytes.reserveCapacity(
@@ -41,18 +43,18 @@ extension CommitBatch {
   }
 }
 
-// MARK: writing
+// MARK: encoding
 
 extension PackedWriter {
-  private mutating func add(kind: Int, _ bytes: [UInt8]) {
+  private mutating func add(kind: Int, bytes: [UInt8]) {
     add(kind)
     add(bytes)
   }
 
   fileprivate mutating func add(_ entry: CommitEntry) {
     switch entry.work {
-    case .commands(let bytes): add(kind: 0, bytes)
-    case .effects(let bytes): add(kind: 1, bytes)
+    case .commands(let bytes): add(kind: 0, bytes: bytes)
+    case .effects(let bytes): add(kind: 1, bytes: bytes)
     case .ids(let requests):
       add(2)
       add(requests.count)
@@ -60,7 +62,7 @@ extension PackedWriter {
         add(request.counter.array)
         add(request.count)
       }
-    case .turn: add(3)
+    case .reservation: add(3)
     }
     add(entry.footprint)
     add(entry.ids.count)
@@ -99,11 +101,11 @@ extension PackedWriter {
     case .absent: add(0)
     case .present: add(1)
     case .string(let value, let expiry):
-      add(kind: 2, value.array)
+      add(kind: 2, bytes: value.array)
       add(optional: expiry)
     case .field(let name, let value):
-      add(kind: 3, name.array)
-      if let value { add(kind: 1, value.array) } else { add(0) }
+      add(kind: 3, bytes: name.array)
+      if let value { add(kind: 1, bytes: value.array) } else { add(0) }
     case .unchanged: add(4)
     }
   }
@@ -117,14 +119,14 @@ extension PackedWriter {
     add(verdicts.count)
     for verdict in verdicts {
       switch verdict {
-      case .applied(let replies): add(kind: 0, replies)
-      case .failed(let error): add(kind: 1, Array(CommandError(thrownBy: error).line.utf8))
+      case .applied(let replies): add(kind: 0, bytes: replies)
+      case .failed(let error): add(kind: 1, bytes: Array(CommandError(thrownBy: error).line.utf8))
       case .conflict(let key, let time):
-        add(kind: 2, key.array)
+        add(kind: 2, bytes: key.array)
         add(optional: time)
-      case .wait(let key, nil): add(kind: 3, key.array)
+      case .wait(let key, nil): add(kind: 3, bytes: key.array)
       case .wait(let key, let value?):
-        add(kind: 7, key.array)
+        add(kind: 7, bytes: key.array)
         add(Int(value))
       case .ids(let ids, let term):
         add(4)
@@ -138,7 +140,7 @@ extension PackedWriter {
   }
 }
 
-// MARK: reading
+// MARK: decoding
 
 extension CommitEntry {
   fileprivate convenience init(reading next: inout PackedReader) throws(CommandError) {
@@ -149,7 +151,7 @@ extension CommitEntry {
       self.init(
         .ids(
           try next.list { (next) throws(CommandError) in try IDRequest(counter: next.bytes(), count: next.integer()) }))
-    case 3: self.init(.turn)
+    case 3: self.init(.reservation)
     default: throw next.malformed
     }
     footprint = try Footprint(&next)
@@ -171,7 +173,7 @@ extension Footprint {
       }
       regions.append(region)
     }
-    if let time: Int64 = try next.optional() { rehearsal = (try HistoryPosition(&next), time) }
+    if let time: Int64 = try next.optional() { rehearsal = (position: try HistoryPosition(&next), time: time) }
   }
 }
 

@@ -2,19 +2,21 @@ internal import TernEngine
 internal import TernIndex
 internal import TernSharding
 
-/// Tells which trees of a collection have the same entries on two instances, as far as declarations show.
+/// Hashes of a collection's index declarations. They show which index trees have the same entries on two instances, as
+/// far as declarations can tell.
 ///
-/// A region of a `Footprint` has the fingerprint of all indexes, and a *label* for each tree that it uses. With labels,
-/// a leader whose other indexes differ can still check the ranges. A label travels as an empty range, with the tree's
-/// fingerprint as its lower bound, so a leader of an older release finds no entry in it.
+/// A region of a `Footprint`, which lists the index ranges that a call has read, carries the fingerprint of all indexes
+/// together. It also carries a *label* for each tree that it uses, which is the fingerprint of that tree alone. With
+/// labels, a leader can check the ranges even if its other indexes differ. A label is sent as an empty range with the
+/// tree's fingerprint as its lower bound, so a leader of an older release just finds no entries in it.
 struct IndexFingerprints: Sendable {
-  /// Older releases compute the same.
+  /// The fingerprint of all indexes together. Older releases compute the same value, so its formula must not change.
   let whole: Int64
-  /// By the number of the tree.
+  /// The label of each tree, indexed by the tree's number.
   private let labels: [ByteRange]
 
-  /// - Parameter type: the collection's name, the type of its ids, and its version
-  init(of type: String, _ fields: [FieldIdentity], _ indexes: [DocumentLayout.Index]) {
+  /// - Parameter type: a text that contains the collection's name, the type of its ids, and its version
+  init(of type: String, fields: [FieldIdentity], indexes: [DocumentLayout.Index]) {
     func hash(_ text: String) -> UInt64 { "\(type) \(text)".withKeyspaceBytes { XXH3.hash($0) } }
     whole = Int64(truncatingIfNeeded: hash("\(fields.map { $0.stored.entries + $0.code }) \(indexes.map(\.fields))"))
     let builtIn: [String] = (0..<DocumentLayout.tree(ofIndex: 0)).map { "tree \($0)" }
@@ -24,14 +26,15 @@ struct IndexFingerprints: Sendable {
     }
   }
 
+  /// Appends the label of each tree that the ranges refer to.
   func addLabels(to ranges: inout [Footprint.TreeRange]) {
     for tree in labels.indices where ranges.contains(where: { $0.tree == tree }) {
       ranges.append((tree, labels[tree], 0))
     }
   }
 
-  /// Another instance's ranges with the numbers of this one's trees; nil if one of them is missing here, or has no
-  /// label.
+  /// Converts ranges from another instance to this instance's tree numbers. Returns nil if a range's tree has no label,
+  /// or does not exist on this instance.
   func translate(_ ranges: [Footprint.TreeRange]) -> [Footprint.TreeRange]? {
     var trees: [Int: Int] = [:]
     for range in ranges where range.bounds.upper.isEmpty { trees[range.tree] = labels.firstIndex(of: range.bounds) }

@@ -1,6 +1,7 @@
 internal import TernEngine
 
-/// Writes integers as LEB128 after a zigzag transform, and bytes after their count. An optional follows a flag.
+/// Writes the compact binary format of batches and their answers. An integer is zigzag-encoded and then written as
+/// LEB128. A byte string follows its length. An optional value follows a flag that says whether it is present.
 struct PackedWriter {
   var bytes: [UInt8] = []
 
@@ -24,7 +25,8 @@ struct PackedWriter {
   }
 }
 
-/// Reads what `PackedWriter` writes. The bytes may come from any client.
+/// Reads the format that `PackedWriter` writes. The bytes may come from any client, so malformed input throws an error
+/// and never traps.
 struct PackedReader {
   private let source: [UInt8]
   private var position: Int = 0
@@ -52,7 +54,8 @@ struct PackedReader {
   mutating func flag() throws(CommandError) -> Bool { try integer() != 0 }
   mutating func optional() throws(CommandError) -> Int64? { try flag() ? Int64(integer()) : nil }
 
-  /// The number of items that follow, each of at least one byte.
+  /// Reads the number of items that follow. Each item takes at least one byte, so a number above the remaining bytes is
+  /// malformed.
   mutating func count() throws(CommandError) -> Int {
     let count: Int = try integer()
     guard count >= 0, count <= source.count - position else { throw malformed }

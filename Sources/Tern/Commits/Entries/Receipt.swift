@@ -1,26 +1,29 @@
 internal import TernEngine
 
-/// A key that tells the outcome of a batch whose answer was lost. It is written in the batch's transaction, so a new
-/// leader has both or neither.
+/// A key in which the leader stores the outcome of a batch, so that the sender can learn it after a lost answer. The
+/// key is written in the batch's transaction, so a new leader has either both the batch and its receipt, or neither.
 ///
-/// A process uses each of its keys for one batch after the other, with rising numbers. So it needs as many keys as it
-/// has batches under way, and a batch that arrives after a later one does nothing.
+/// A process reuses each of its receipt keys for one batch after another, with increasing numbers. So it only needs as
+/// many keys as it has batches in flight, and the leader ignores a batch that arrives after one with a higher number.
 ///
-/// The value is the number, a space and the verdicts. The number alone stands for one entry that was applied and has no
-/// reply. The key has no expiry: see `ReceiptSweeper`.
+/// The stored value is the batch's number, a space, and the packed `Verdict` of each entry. The number alone means that
+/// the batch had a single entry, which was applied and has no reply. The key does not expire; `ReceiptSweeper` removes
+/// it.
 struct Receipt {
   static let prefix: String = "__tern:commit:"
-  /// Leaders of earlier releases need a lifetime. A century outlasts any step of their clocks.
+  /// The receipt lifetime that is sent because leaders of earlier releases require one. A century is long enough that
+  /// no jump of their clocks makes the receipt expire.
   private static let centuryMilliseconds: Int = 3_155_760_000_000
 
   var key: Bytes
+  /// The batch's sequence number among the batches that use this key.
   var number: Int
-  /// The key held a committed receipt when the batch left, so every later leader has the key unless somebody has
-  /// removed it.
+  /// Whether the key already held a committed receipt when this batch was sent. If so, every later leader has the key,
+  /// unless somebody has removed it.
   var replacesEarlier: Bool = false
 
-  /// The lifetime in a request. It also carries `replacesEarlier`, since earlier releases refuse a batch with a further
-  /// field.
+  /// The value of the lifetime field in a request. One extra millisecond encodes `replacesEarlier`, because earlier
+  /// releases would refuse a batch with an additional field.
   var milliseconds: Int { Self.centuryMilliseconds + (replacesEarlier ? 1 : 0) }
 
   init(key: Bytes, number: Int, milliseconds: Int = 0) {
@@ -29,6 +32,7 @@ struct Receipt {
     replacesEarlier = milliseconds == Self.centuryMilliseconds + 1
   }
 
+  /// Returns the batch number in the receipt stored at `key`, or nil if the key holds no receipt.
   static func number(at key: Bytes, in database: TernEngine.Database) -> Int64? {
     guard let entry: Entry = database.peek(key), entry.type == .string else { return nil }
     return entry.withStringBytes {
@@ -36,8 +40,8 @@ struct Receipt {
     }
   }
 
-  /// The verdicts in a stored value. They are empty if the batch can no longer be applied, and nil if it has not
-  /// arrived.
+  /// Decodes this batch's decisions from the stored value of its key. Returns nil if the batch has not arrived yet, and
+  /// an empty array if the batch can no longer be applied.
   func verdicts(in value: [UInt8]?) throws(CommandError) -> [Verdict]? {
     try value?.withKeyspaceBytes(verdicts(inBytes:))
   }
@@ -54,12 +58,15 @@ struct Receipt {
     return try reader.list(Verdict.init)
   }
 
+  /// Reads this batch's decisions from the database. Returns nil if the batch has not arrived yet, and an empty array
+  /// if the batch can no longer be applied.
   func verdicts(in database: TernEngine.Database) throws(CommandError) -> [Verdict]? {
     guard let entry: Entry = database.peek(key), entry.type == .string else { return nil }
     if case .bytes(let value)? = entry.string { return try verdicts(inBytes: value) }
     return try entry.withStringBytes(verdicts(inBytes:))
   }
 
+  /// Stores the leader's decisions about the batch in the receipt's key.
   func write(_ verdicts: [Verdict], in db: borrowing Writer) throws(TernError) {
     let lifetime: Duration? = TransactionPlants.has(.expiresReceipts) ? .seconds(600) : nil
     var byteCount: Int = 0

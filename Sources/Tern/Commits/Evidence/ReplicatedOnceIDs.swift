@@ -1,10 +1,11 @@
 package import TernEngine
 package import TernNode
 
-/// Adds the `once:` records that a follower receives to its `RecentOnceIDs`. It may lead next, with a clock that is
-/// ahead.
+/// Adds the records of `once:` calls that a follower receives by replication to its `RecentOnceIDs`. The follower may
+/// become the next leader, and if its clock is ahead, it must know which records have expired early.
 package final class ReplicatedOnceIDs: KeyFollower, @unchecked Sendable {
-  /// The engine calls only followers that have a value, so this one has an empty block.
+  /// An unused heap block. The engine only notifies a `KeyFollower` that has a value on the heap, and this class needs
+  /// none of its own.
   private enum Placeholder: HeapValue {
     static func free(_ root: ValueBlock, in heap: ValueHeap, from cursor: inout UInt64?, steps: Int) -> Int {
       heap.discard(root)
@@ -13,11 +14,12 @@ package final class ReplicatedOnceIDs: KeyFollower, @unchecked Sendable {
     }
   }
 
-  /// Used only under its lock.
+  /// The node whose keys are followed. It is only used under the node's lock.
   private unowned let core: NodeCore
 
   private init(_ core: NodeCore) { self.core = core }
 
+  /// Starts following the records of `once:` calls, if the node uses quorum durability and does not follow them yet.
   package static func install(in core: NodeCore) {
     guard core.configuration.ternDurability == .quorum, !core.engine.derived.followers.contains(where: { $0 is Self })
     else { return }
@@ -28,15 +30,15 @@ package final class ReplicatedOnceIDs: KeyFollower, @unchecked Sendable {
   package var isStored: Bool { false }
   package var valueType: any HeapValue.Type { Placeholder.self }
 
-  package func follow(_ key: UnsafeRawBufferPointer, at place: DerivedAccess) {
-    guard let expiry: Int64 = place.entry(key)?.expiry else { return }
-    CommitMemory.of(core).onceIDs.note(Bytes(Array(key)), database: 0, milliseconds: expiry &- place.now, on: core)
+  package func follow(_ key: UnsafeRawBufferPointer, at access: DerivedAccess) {
+    guard let expiry: Int64 = access.entry(key)?.expiry else { return }
+    CommitMemory.of(core).onceIDs.note(Bytes(Array(key)), database: 0, milliseconds: expiry &- access.now, on: core)
   }
 
   package func keysWereReplaced() {}
 
-  package func build(at place: DerivedAccess) -> Bool {
-    if place.root == nil { place.root = place.heap.allocate(8) }
+  package func build(at access: DerivedAccess) -> Bool {
+    if access.root == nil { access.root = access.heap.allocate(8) }
     return false
   }
 }

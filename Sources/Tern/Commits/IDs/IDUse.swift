@@ -1,31 +1,34 @@
 internal import TernEngine
 internal import TernReplication
 
-/// Asks the leader for consecutive ids of a counter.
+/// A request to the leader for `count` consecutive ids from a counter.
 struct IDRequest: Equatable {
   let counter: Bytes
   var count: Int
 }
 
-/// Ids of one counter that an entry writes. Their source decides how `Sequences` checks them.
+/// A range of ids from one counter that a `CommitEntry` uses. Their source decides how the leader's `Sequences` checks
+/// them.
 struct IDUse {
   enum Source: Equatable {
-    /// The program has named the id itself. It only raises the counter.
+    /// The program has supplied the id itself. The leader does not check it, and only raises the counter to it.
     case program
-    /// The leader with this `Sequences.term` has answered an `IDRequest`.
+    /// A leader has granted the ids in answer to an `IDRequest`. `term` is the `Sequences.term` of that leadership.
     case grant(term: Int)
-    /// They follow a copy of the counter that may be out of date, so they must still be above the leader's counter.
+    /// The ids were guessed from a copy of the counter that may be stale. The leader only accepts them if they are
+    /// still above its own counter.
     case guess
-    /// A follower has chosen them under its read lease, `step` apart. They only have to be unused.
+    /// A follower has chosen the ids, `step` apart, while it held a read lease. The leader accepts them if they are
+    /// unused, even if they are below its counter.
     case lease(step: Int)
-    /// The leader has chosen the id for its own insert. A later leader checks it as a guess, since this one may
-    /// already have been deposed.
+    /// The leader has chosen the id for an insert of its own. If the entry goes to a later leader, the id is checked as
+    /// a guess, since the node that chose it may already have been deposed.
     case leader
   }
 
   let counter: Bytes
   let first: Int
-  /// The counter rises to this.
+  /// The highest id of the range. Applying the entry raises the counter to at least this value.
   var last: Int
   let source: Source
 
@@ -36,9 +39,10 @@ struct IDUse {
     self.source = source
   }
 
+  /// The distance between neighbouring ids of the range.
   var step: Int { if case .lease(let step) = source { step } else { 1 } }
 
-  /// Whether another call may have the same ids, so that only a `Referee` may apply the entry.
+  /// Whether another call may have picked the same ids. If so, only a leader with a `Referee` may apply the entry.
   var needsCheck: Bool {
     switch source {
     case .program, .grant: false
@@ -46,13 +50,15 @@ struct IDUse {
     }
   }
 
-  /// Whether the ids may be below the leader's counter, among its `SkippedIDs`.
+  /// Whether the ids can be valid even if they are below the leader's counter, namely if they are among its
+  /// `SkippedIDs`. This is true for ids from an `IDChooser`.
   var mayBeBelowCounter: Bool { needsCheck && source != .guess }
 }
 
-// Packed, a use is its counter, its last id, an optional grant (first id and term), and an optional first guess. A use
-// under a lease sets both, and stores its step in place of the term, which is otherwise a hash. So a leader of 0.6.0
-// sees the grant of another leader, and checks the ids as a guess.
+// The wire format of an `IDUse` is its counter, its last id, an optional grant (first id and term), and an optional
+// first guessed id. Ids chosen under a read lease set both optional parts, and store their step in the field of the
+// term. A real term is a hash, so the small step can be told from it. A leader of release 0.6.0 knows no such ids: it
+// reads them as a grant from another leader, and therefore checks them as a guess.
 
 extension PackedWriter {
   mutating func add(_ use: IDUse) {
@@ -70,7 +76,8 @@ extension PackedWriter {
 }
 
 extension PackedReader {
-  /// Reads one packed use. A member of 0.6.0 may have put a grant and a guess into it.
+  /// Reads one packed `IDUse` and appends it to `uses`. A member of release 0.6.0 may have packed a grant and a guess
+  /// together, which are appended as two uses.
   mutating func readIDUse(into uses: inout [IDUse]) throws(CommandError) {
     let counter: Bytes = try bytes()
     let last: Int = try integer()
@@ -79,11 +86,16 @@ extension PackedReader {
     func add(_ source: IDUse.Source, first: Int) {
       uses.append(IDUse(counter: counter, first: first, last: last, source: source))
     }
-    if let grant, grant.first == guess, 1...IDClass.modulusMax ~= grant.term {
-      guard 0 < grant.first, grant.first <= last, (last - grant.first) % grant.term == 0 else { throw malformed }
-      return add(.lease(step: grant.term), first: grant.first)
+    if let grant {
+      let isLease: Bool = grant.first == guess && 1...IDClass.modulusMax ~= grant.term
+      if isLease {
+        let step: Int = grant.term
+        let isValidRange: Bool = 0 < grant.first && grant.first <= last
+        guard isValidRange, (last - grant.first) % step == 0 else { throw malformed }
+        return add(.lease(step: step), first: grant.first)
+      }
+      add(.grant(term: grant.term), first: grant.first)
     }
-    if let grant { add(.grant(term: grant.term), first: grant.first) }
     if let guess { add(.guess, first: guess) }
     if grant == nil, guess == nil { add(.program, first: last) }
   }

@@ -1,23 +1,26 @@
 internal import TernEngine
 internal import TernNode
 
-/// Hands out and checks the ids of records and jobs during one leadership, under the node's lock.
+/// Hands out and checks the ids of records and jobs during one leadership. The node's lock guards its state.
 ///
-/// A counter's key holds the highest id that anybody may have. An id is free if it is above the counter, or among the
-/// counter's `SkippedIDs`. Those are only in memory: they are lost with the leadership, and dropped when anything else
-/// changes the key. An id that is not known to be free is refused, and its call tries again.
+/// A counter is a key that holds the highest id that anybody may have. An id is free if it is above the counter, or
+/// among the counter's `SkippedIDs`. The skipped ids are only kept in memory: they are lost when the leadership ends,
+/// and are dropped when anything else changes the counter's key. An id that is not known to be free is refused, and its
+/// call tries again.
 ///
-/// A failover can undo a grant, so granted ids are only valid in their term. The next leader checks them as a guess.
+/// A failover can undo the write that granted ids, so granted ids are only valid in the leadership that granted them.
+/// The next leader checks them as if they had been guessed.
 final class Sequences {
+  /// The most counters whose skipped ids are tracked. At this limit, all skipped ids are forgotten.
   private static let countersMax: Int = 1024
 
-  /// No other leadership has the same.
+  /// A hash that identifies this leadership. No other leadership has the same term.
   let term: Int
   private unowned(unsafe) let core: NodeCore
   private let chooser: IDChooser
-  /// Only for database 0, since ids are only chosen there.
+  /// The skipped ids of each counter. It only covers database 0, since an `IDChooser` is not used for other databases.
   private var skipped: [Bytes: SkippedIDs] = [:]
-  /// The highest chosen id of each counter in the batch that is being judged.
+  /// For each counter, `last` is the highest id from an `IDChooser` in the batch that the leader is processing.
   private var batchEnds: [IDUse] = []
 
   init(term: Int, on core: NodeCore) {
@@ -26,12 +29,14 @@ final class Sequences {
     chooser = CommitMemory.of(core).idChooser
   }
 
-  /// Takes an id for the leader's own transaction. See `Writer.newID`.
-  func take(from counter: Bytes, span: Int, in db: borrowing Writer, _ next: (_ last: Int) -> Int?)
+  /// Takes a new id for a transaction that runs on the leader, and raises the counter. `Writer.newID` explains `span`
+  /// and `next`.
+  func take(from counter: Bytes, span: Int, in db: borrowing Writer, next: (_ last: Int) -> Int?)
     throws(TernError) -> Int
   {
     let stored: Int = try db.counter(counter)
-    if span == 1, db.database.index == 0,
+    let mayUseChooser: Bool = span == 1 && db.database.index == 0
+    if mayUseChooser,
       let id: Int = chooser.take(from: counter, stored: stored, in: core.leadersIDClass, now: core.steadyTime)?.id
     {
       try markUsed(IDUse(counter: counter, last: id, source: .leader), stored: stored, in: db)
@@ -42,14 +47,14 @@ final class Sequences {
     return id
   }
 
-  /// Returns the last of the ids.
+  /// Reserves the requested number of consecutive ids, and returns the highest of them.
   func grant(_ request: IDRequest, in db: borrowing Writer) throws(TernError) -> Int {
-    // The optimizer of Swift 6.3 crashes if the closure captures `request`.
+    // The count is copied because the optimizer of Swift 6.3 crashes if the closure below captures `request`.
     let count: Int = max(1, request.count)
     return try take(from: request.counter, span: count, in: db) { $0.adding(count) }
   }
 
-  /// Whether nobody else can have got these ids.
+  /// Returns whether an entry may use these ids, because no other call can have received them.
   func accepts(_ use: IDUse, in db: borrowing Writer) throws(TernError) -> Bool {
     if use.source == .program || use.source == .grant(term: term) { return true }
     let stored: Int = try db.counter(use.counter)
@@ -64,8 +69,8 @@ final class Sequences {
     return false
   }
 
-  /// Lets the first applied entry of a batch raise each counter for all entries, which saves each member a command for
-  /// each entry. `endBatch` must follow.
+  /// Notes the highest chosen id of each counter in a batch, so that the first applied entry can raise the counter for
+  /// all entries. Every member then applies one command per counter instead of one per entry. `endBatch` must follow.
   func beginBatch(_ entries: [CommitEntry]) {
     for entry in entries {
       for use in entry.ids where use.mayBeBelowCounter {
@@ -80,7 +85,8 @@ final class Sequences {
 
   func endBatch() { batchEnds.removeAll(keepingCapacity: true) }
 
-  /// An entry with these ids was applied. A counter that holds no number stays as it is.
+  /// Marks the ids of an applied entry as used, and raises their counter if necessary. If the counter's key does not
+  /// hold a number, it is left unchanged.
   func markUsed(_ use: IDUse, in db: borrowing Writer) {
     try? markUsed(use, stored: db.counter(use.counter), in: db)
   }
@@ -88,7 +94,8 @@ final class Sequences {
   private func markUsed(_ use: IDUse, stored: Int, in db: borrowing Writer) throws(TernError) {
     var value: Int = max(stored, use.last)
     var known: SkippedIDs? = skippedIDs(of: use.counter, stored: stored, in: db)
-    if use.mayBeBelowCounter, db.database.index == 0, stored >= 0 {
+    let maySkipIDs: Bool = use.mayBeBelowCounter && db.database.index == 0 && stored >= 0
+    if maySkipIDs {
       let batchEnd: Int = batchEnds.first { $0.counter == use.counter }?.last ?? 0
       if batchEnd > value, batchEnd - value < SkippedIDs.window / 2 { value = batchEnd }
       if known == nil, value - stored > 1 {
@@ -101,15 +108,19 @@ final class Sequences {
     guard let known else { return }
     known.raise(to: value, skips: use.mayBeBelowCounter)
     known.remove(use)
-    // The skips are undone with the transaction. Otherwise a client could raise the counter to `value` again, and its
-    // ids would count as free.
-    if value > stored, !core.engine.keepsHostChanges, !ShortcutPlants.has(.keepsUndoneSkips) {
+    // If the transaction is undone, the skipped ids must be undone too. Otherwise a client could raise the counter to
+    // `value` again, and the ids that the client has taken would count as free.
+    let mayUndoRaise: Bool = value > stored && !core.engine.keepsHostChanges
+    if mayUndoRaise, !ShortcutPlants.has(.keepsUndoneSkips) {
       core.engine.afterUndo { known.lower(to: stored) }
     }
   }
 
+  /// Returns the counter's skipped ids, if any are tracked. If something else has changed the counter, they can no
+  /// longer be trusted, and are dropped.
   private func skippedIDs(of counter: Bytes, stored: Int, in db: borrowing Writer) -> SkippedIDs? {
-    guard !skipped.isEmpty, db.database.index == 0, let known: SkippedIDs = skipped[counter] else { return nil }
+    let mayBeTracked: Bool = !skipped.isEmpty && db.database.index == 0
+    guard mayBeTracked, let known: SkippedIDs = skipped[counter] else { return nil }
     if known.counter == stored || ShortcutPlants.has(.ignoresChangedCounter) { return known }
     skipped[counter] = nil
     return nil
@@ -117,7 +128,7 @@ final class Sequences {
 }
 
 extension Int {
-  /// nil after an overflow.
+  /// Returns the sum, or nil if it overflows.
   package func adding(_ other: Int) -> Int? {
     let (sum, overflows): (Int, Bool) = addingReportingOverflow(other)
     return overflows ? nil : sum

@@ -1,14 +1,17 @@
-/// The ids just below a counter that nobody has yet. An id of one member's `IDClass` raises the counter over ids of
-/// the other classes, which those members may have chosen already.
+/// The ids just below a counter's value that no write has used yet.
+///
+/// When the leader accepts an id from one member's `IDClass`, the counter jumps over ids of the other classes. Other
+/// members may already have chosen those ids, so the leader remembers that they are still free. The node's lock guards
+/// this state.
 final class SkippedIDs {
-  /// An id that is further below the counter counts as used. A multiple of 64.
+  /// How many ids below the counter are tracked. Any lower id counts as used. The value must be a multiple of 64.
   static let window: Int = 16384
 
-  /// The value that the leader has last given the counter. It is not negative.
+  /// The value to which the leader last set the counter. It is never negative.
   private(set) var counter: Int
-  /// The bits are valid for the ids above this one, up to `counter`.
+  /// The exclusive lower bound of the tracked ids: `bits` is only valid for ids above `floor` and up to `counter`.
   private var floor: Int
-  /// A ring with one bit for each id, which is set if the id is free.
+  /// A ring buffer with one bit for each id, indexed by the id modulo `window`. A set bit means that the id is free.
   private var bits: [UInt64] = Array(repeating: 0, count: window / 64)
 
   init(counter: Int) {
@@ -16,14 +19,19 @@ final class SkippedIDs {
     floor = counter
   }
 
-  /// - Parameter id: not above `counter`
+  /// Returns whether the id was skipped and is still free.
+  ///
+  /// - Parameter id: an id that is not above `counter`
   func contains(_ id: Int) -> Bool { id > floor && bits[id % Self.window / 64] & 1 << UInt64(id % 64) != 0 }
 
+  /// Marks the ids of `use` as taken.
   func remove(_ use: IDUse) {
     for id in stride(from: use.last, through: max(use.first, floor + 1), by: -use.step) { set(id, isFree: false) }
   }
 
-  /// - Parameter skips: the ids up to the new value are free, unless `remove` follows
+  /// Records that the counter has risen to `value`.
+  ///
+  /// - Parameter skips: whether the ids above the old value and up to `value` count as free, until `remove` takes them
   func raise(to value: Int, skips: Bool) {
     guard value > counter else { return }
     floor = max(floor, value - Self.window)
@@ -31,7 +39,7 @@ final class SkippedIDs {
     counter = value
   }
 
-  /// The transaction that has raised the counter from this value is undone.
+  /// Returns the counter to its earlier value, after the transaction that raised it was undone.
   func lower(to value: Int) {
     counter = min(counter, value)
     floor = min(floor, counter)
@@ -39,6 +47,7 @@ final class SkippedIDs {
 
   private func set(_ id: Int, isFree: Bool) {
     let bit: UInt64 = 1 << UInt64(id % 64)
-    if isFree { bits[id % Self.window / 64] |= bit } else { bits[id % Self.window / 64] &= ~bit }
+    let word: Int = id % Self.window / 64
+    if isFree { bits[word] |= bit } else { bits[word] &= ~bit }
   }
 }

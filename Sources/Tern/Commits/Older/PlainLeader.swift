@@ -1,18 +1,21 @@
 internal import TernEngine
 
-/// Changes of single keys on a leader without transactions (`Dialect.plainCommands`), as conditional commands. Such a
-/// leader keeps no receipts, so the outcome is unknown if a reply is lost.
+/// Changes single keys with conditional commands, on a leader that does not support transactions
+/// (`Dialect.plainCommands`). Such a leader does not store the outcome of a write, so the outcome is unknown if a reply
+/// is lost.
 struct PlainLeader {
   private static let attemptsMax: Int = 64
 
   let leader: any NodeLeading
-  /// For a record: the collection's name, and a check of its unique indexes on this instance.
+  /// If the key is a record: the name of its collection, and a function that checks the collection's unique indexes on
+  /// this instance's data.
   var collection: (name: String, checkUnique: @Sendable (_ key: Bytes, _ value: Bytes) async throws -> Void)?
 
-  /// As `NodeLeading.commitChange`.
+  /// Commits the change that `prepare` computes, like `NodeLeading.commitChange`. Returns false if the key had to be
+  /// new and already exists.
   ///
-  /// - Parameter first: a change that is prepared already
-  nonisolated(nonsending) func commit(_ first: KeyChange?, of basis: KeyWrite.Basis, _ prepare: KeyWrite.Prepare)
+  /// - Parameter first: a change that the caller has already computed, to be tried before `prepare` is called
+  nonisolated(nonsending) func commit(_ first: KeyChange?, of basis: KeyWrite.Basis, prepare: KeyWrite.Prepare)
     async throws -> Bool
   {
     switch basis {
@@ -33,14 +36,17 @@ struct PlainLeader {
     }
   }
 
-  /// Returns false if the condition does not hold.
+  /// Sends the change to the leader. Returns false if its condition does not hold.
   private nonisolated(nonsending) func write(_ change: KeyChange) async throws -> Bool {
-    let (condition, old): (PutRecord.Condition, Bytes) =
-      switch change.condition {
-      case .any: (.any, "")
-      case .new, .equal(nil): (.new, "")
-      case .equal(let old?): (.equal, old)
-      }
+    let condition: PutRecord.Condition
+    var old: Bytes = ""
+    switch change.condition {
+    case .any: condition = .any
+    case .new, .equal(nil): condition = .new
+    case .equal(let expected?):
+      condition = .equal
+      old = expected
+    }
     switch change.action {
     case .nothing: return true
     case .delete: return try await leader.run(.command("DELIFEQ", change.key, old)).integer == 1
@@ -52,16 +58,17 @@ struct PlainLeader {
     }
   }
 
-  /// Leaves the checks to the leader, as far as it can make them.
+  /// Writes the value, and has the leader check a record's unique indexes. If the leader lacks the command or the
+  /// indexes, this instance checks its own data and then sends the write without that check.
   private nonisolated(nonsending) func send(_ put: PutRecord) async throws -> Bool {
     guard let collection else { return try await leader.run(put.plain) }
     do { return try await leader.runWithPosition(try .command(put)).value } catch let error as TernError {
-      let isUnknown: Bool = TernError.unknownCommand(PutRecord.name, answer: error).code == .unknownCommand
-      guard isUnknown || error.code == .noIndex else { throw error }
+      let lacksCommand: Bool = TernError.unknownCommand(PutRecord.name, answer: error).code == .unknownCommand
+      guard lacksCommand || error.code == .noIndex else { throw error }
       if !put.uniqueIndexes.isEmpty { try await collection.checkUnique(put.key, put.value) }
       var checked: PutRecord = put
       checked.uniqueIndexes = ""
-      return try await leader.runWithPosition(isUnknown ? put.plain : try .command(checked)).value
+      return try await leader.runWithPosition(lacksCommand ? put.plain : try .command(checked)).value
     }
   }
 }

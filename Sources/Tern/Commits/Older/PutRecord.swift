@@ -1,17 +1,18 @@
 internal import TernEngine
 internal import TernIndex
 
-/// Writes a record on the leader, if the leader's unique indexes allow it. It knows the collection by its name, as the
-/// sender may run another version of the program. Only earlier releases and `PlainLeader` send it.
+/// A command that writes a record on the leader, unless the record violates one of the leader's unique indexes. It
+/// identifies the collection by name, since the sender may run another version of the program. Only earlier releases
+/// and `PlainLeader` send it.
 struct PutRecord: CustomCommand {
   static let name: String = "TERN.PUT"
   static let summary: String = "Writes a record of a collection, unless that violates a unique index."
 
   enum Condition: String, Codable {
     case any
-    /// The key does not exist.
+    /// The key must not exist.
     case new
-    /// The key holds `old`. It keeps its lifetime.
+    /// The key must hold the value `old`. The write keeps the key's expiry time.
     case equal
   }
 
@@ -19,16 +20,18 @@ struct PutRecord: CustomCommand {
   var key: Bytes
   var value: Bytes
   var condition: Condition
+  /// The value that the condition `equal` expects.
   var old: Bytes
-  /// The lifetime; 0 for none.
+  /// The record's time to live in milliseconds, or 0 if it does not expire.
   var milliseconds: Int64
-  /// Those that the sender relies on, as `RecordSchema.uniqueIndexes` has them. If the leader cannot enforce one, it
-  /// writes nothing.
+  /// The unique indexes that the sender relies on, in the format of `RecordSchema.uniqueIndexes`. If the leader cannot
+  /// enforce all of them, it writes nothing.
   var uniqueIndexes: String
 
   var keys: [Bytes] { [key] }
 
-  /// The same without indexes, for any server.
+  /// The write as an ordinary conditional SET, which checks no indexes and so also works on servers other than Tern.
+  /// The command's result is false if the condition does not hold.
   var plain: KeyspaceCommand<Bool> {
     var request: KeyspaceRequest = KeyspaceRequest("SET")
     request.add(key)
@@ -48,6 +51,7 @@ struct PutRecord: CustomCommand {
     return KeyspaceCommand(request) { !$0.isNull }
   }
 
+  /// Returns whether the key meets the condition.
   func isAllowed(in db: borrowing Writer) -> Bool {
     switch condition {
     case .any: true
@@ -65,22 +69,23 @@ struct PutRecord: CustomCommand {
     try value.withKeyspaceBytes { json in
       try key.withKeyspaceBytes { try references.check(json, at: $0, in: db.database) }
     }
-    var missing: [Substring] = uniqueIndexes.split(separator: "; ")
+    var uncheckedIndexes: [Substring] = uniqueIndexes.split(separator: "; ")
     if let view: IndexView = IndexView(
       db.database.engine, where: { $0.layout.name == collection && $0.layout.hasUniqueIndex }),
       db.database.index == 0, let id: [UInt8] = key.withKeyspaceBytes(view.set.layout.id)
     {
       do {
         try view.checkUnique(value, id: id)
-        missing.removeAll { view.set.layout.uniqueIndexNames.contains(String($0)) }
+        uncheckedIndexes.removeAll { view.set.layout.uniqueIndexNames.contains(String($0)) }
       } catch let error as DocumentError {
-        // This version cannot read the record, so its indexes say nothing about it.
-        if missing.contains(where: { view.set.layout.uniqueIndexNames.contains(String($0)) }) {
+        // The leader's version of the program cannot decode the record, so it cannot check its indexes for it. That is
+        // only an error if the sender relies on one of those indexes.
+        if uncheckedIndexes.contains(where: { view.set.layout.uniqueIndexNames.contains(String($0)) }) {
           throw TernError(error.code, "the leader cannot check its unique indexes for '\(key)', which \(error.reason)")
         }
       }
     }
-    if let index: Substring = missing.first {
+    if let index: Substring = uncheckedIndexes.first {
       throw TernError(line: "NOINDEX the leader cannot check the unique index \(index) for '\(key)'")
     }
     return try db.run(plain)

@@ -2,37 +2,43 @@ internal import TernEngine
 internal import TernIndex
 internal import TernNode
 
-/// One rehearsed transaction, in the form of the release before batches. Both directions are needed for a rolling
-/// upgrade.
+/// One transaction from a follower, in the wire format of the release before batches. A rolling upgrade needs both
+/// directions: an older member may send this format to a newer leader, and a newer member to an older leader.
 ///
 /// ```
-/// TERN.COMMIT receipt first attempt milliseconds patience isInDoubt history offset time
+/// TERN.COMMIT receipt first attempt milliseconds timeout hasUnknownOutcome history offset time
 ///   count (key exists)…   count (prefix schema tree lower upper entries)…   count (count word…)…   [counter id]
 /// ```
 ///
-/// The reply is `done` and the number of an attempt, or `conflict` or `reserved` and a key.
+/// `receipt` is the key in which the leader notes the applied attempt, and `milliseconds` is that key's lifetime.
+/// `timeout` is how many milliseconds the leader reserves the keys after a conflict. The lists are the keys and the
+/// index ranges that the transaction has read (its footprint), and the commands that it writes.
+///
+/// The reply is `done` with the number of the applied attempt, or `conflict` or `reserved` with a key.
 struct SingleCommit {
   let entry: CommitEntry
   let receipt: Receipt
-  /// The number of the transaction's first attempt.
+  /// The number of the transaction's first attempt. A stored receipt with this number or a higher one shows that the
+  /// transaction was already applied.
   private let first: Int
-  /// An earlier attempt may still arrive, and must not be applied then.
-  private let isInDoubt: Bool
+  /// Whether an earlier attempt has an unknown outcome and may still arrive. The leader then writes a receipt even if
+  /// this attempt changes nothing, so that the late attempt is not applied.
+  private let hasUnknownOutcome: Bool
 
   // MARK: sending
 
-  init(_ entry: CommitEntry, _ receipt: Receipt) {
+  init(_ entry: CommitEntry, receipt: Receipt) {
     self.entry = entry
     self.receipt = receipt
     first = receipt.number
-    isInDoubt = false
+    hasUnknownOutcome = false
   }
 
   var request: KeyspaceRequest {
     var request: KeyspaceRequest = KeyspaceRequest("TERN.COMMIT").value(receipt.key)
     let footprint: Footprint = entry.footprint
-    let patience: Int = entry.claim.level == .nothing ? 0 : entry.claim.milliseconds
-    for number in [first, receipt.number, receipt.milliseconds, patience, 0] { request.add(number) }
+    let timeout: Int = entry.claim.level == .nothing ? 0 : entry.claim.milliseconds
+    for number in [first, receipt.number, receipt.milliseconds, timeout, 0] { request.add(number) }
     request.add(footprint.rehearsal?.position.replid ?? "")
     request.add(footprint.rehearsal?.position.offset ?? 0)
     request.add(footprint.rehearsal?.time ?? 0)
@@ -68,6 +74,7 @@ struct SingleCommit {
     }
   }
 
+  /// Decodes the decision in an older leader's reply.
   static func verdict(in reply: Reply) throws(CommandError) -> Verdict {
     switch reply[0].string {
     case "done": .applied([])
@@ -79,6 +86,7 @@ struct SingleCommit {
 
   // MARK: receiving
 
+  /// Reads the command's arguments in order, and throws if too few remain.
   private struct Arguments {
     let call: Call
     var position: Int = 1
@@ -93,6 +101,7 @@ struct SingleCommit {
 
     mutating func bytes() throws(CommandError) -> Bytes { Bytes(call.bytes(try take(1).lowerBound)) }
     mutating func integer() throws(CommandError) -> Int { Int(try call.integer(try take(1).lowerBound)) }
+    /// Reads the length of a list, and returns a range with one element for each item.
     mutating func repetitions() throws(CommandError) -> Range<Int> { 0..<max(0, try integer()) }
   }
 
@@ -102,8 +111,8 @@ struct SingleCommit {
     guard key.starts(with: Receipt.prefix.utf8) else { throw CommandError("ERR '\(key)' is not the key of a receipt") }
     first = try next.integer()
     receipt = try Receipt(key: key, number: next.integer(), milliseconds: next.integer())
-    let patience: Int = try next.integer()
-    isInDoubt = try next.integer() != 0
+    let timeout: Int = try next.integer()
+    hasUnknownOutcome = try next.integer() != 0
     let footprint: Footprint = try Self.footprint(&next)
     var effects: [UInt8] = []
     for _ in try next.repetitions() {
@@ -112,16 +121,16 @@ struct SingleCommit {
     }
     entry = CommitEntry(.effects(effects))
     entry.footprint = footprint
-    entry.claim = Claim(level: patience > 0 ? .keys : .nothing, milliseconds: patience)
+    entry.claim = Claim(level: timeout > 0 ? .keys : .nothing, milliseconds: timeout)
     if next.position + 2 == call.count { entry.ids = [try IDUse(counter: next.bytes(), last: next.integer())] }
     guard next.position == call.count else { throw .syntax }
   }
 
   private static func footprint(_ next: inout Arguments) throws(CommandError) -> Footprint {
     var footprint = Footprint()
-    footprint.rehearsal = try (
-      HistoryPosition(replid: String(next.bytes()), offset: Int64(next.integer())), Int64(next.integer())
-    )
+    let position = try HistoryPosition(replid: String(next.bytes()), offset: Int64(next.integer()))
+    let time = Int64(try next.integer())
+    footprint.rehearsal = (position: position, time: time)
     for _ in try next.repetitions() {
       footprint.keys.append(try (next.bytes(), next.integer() != 0 ? .unchanged : .absent))
     }
@@ -141,21 +150,22 @@ struct SingleCommit {
     return footprint
   }
 
+  /// Processes the transaction on the leader, unless its receipt shows that it was already applied. Returns the reply
+  /// for the sender.
   func reply(to call: Call, in db: borrowing Writer, of core: NodeCore) throws -> RESPValue {
-    func reply(_ word: String, _ value: RESPValue) -> RESPValue { .array([.bulkString(Array(word.utf8)), value]) }
+    func reply(_ word: String, value: RESPValue) -> RESPValue { .array([.bulkString(Array(word.utf8)), value]) }
     if let attempt: Int = try db.get(receipt.key, as: Int.self), attempt >= first {
-      return reply("done", .integer(Int64(attempt)))
+      return reply("done", value: .integer(Int64(attempt)))
     }
-    switch try CommitCommand.judge(
-      CommitBatch(sender: receipt.key.stableHash, entries: [entry]), for: call, in: db, of: core
-    ).first {
+    let batch = CommitBatch(sender: receipt.key.stableHash, entries: [entry])
+    switch try CommitCommand.judge(batch, for: call, in: db, of: core).first {
     case .applied?:
-      if !entry.commands.isEmpty || isInDoubt { try Referee.of(core).keep([.applied([])], as: receipt, in: db) }
-      return reply("done", .integer(Int64(receipt.number)))
+      if !entry.commands.isEmpty || hasUnknownOutcome { try Referee.of(core).keep([.applied([])], as: receipt, in: db) }
+      return reply("done", value: .integer(Int64(receipt.number)))
     case .failed(let error)?: throw error
-    case .wait(let key, _)?: return reply("reserved", .bulkString(key.array))
-    case .conflict(let key, _)?: return reply("conflict", .bulkString(key.array))
-    default: return reply("conflict", .bulkString([]))
+    case .wait(let key, _)?: return reply("reserved", value: .bulkString(key.array))
+    case .conflict(let key, _)?: return reply("conflict", value: .bulkString(key.array))
+    default: return reply("conflict", value: .bulkString([]))
     }
   }
 }
