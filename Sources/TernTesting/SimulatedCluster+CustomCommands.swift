@@ -113,7 +113,7 @@ extension SimulatedLeader {
     let write = CommandWrite(commitOptions, isRepeatable: once != nil) { engine in
       guard let core: NodeCore = engine.delegate as? NodeCore else { return }
       output = try cluster.run(command, in: core, database: database, once: once) { TernError(ofCommand: $0) }
-    } _: {
+    } makeBatch: {
       try ForwardedBatch(command, once: once, cluster.commands)
     }
     do {

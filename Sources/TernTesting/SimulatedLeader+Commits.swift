@@ -49,7 +49,7 @@ extension SimulatedLeader: CommitHost {
     return write.outcome
   }
 
-  package func withNode(of driver: any CommitDriver, at site: CallSite?, _ body: (CommitPump) throws -> CommitRequest?)
+  package func withNode(of driver: any CommitDriver, at site: CallSite?, body: (CommitPump) throws -> CommitRequest?)
     throws
     -> CommitRequest?
   {
@@ -66,7 +66,7 @@ extension SimulatedLeader: CommitHost {
     }
   }
 
-  package func checkingSlots<Value>(at site: CallSite, _ body: (KeyTracker?) throws -> Value) throws -> Value {
+  package func checkingSlots<Value>(at site: CallSite, body: (KeyTracker?) throws -> Value) throws -> Value {
     try cluster.checkingSlots("\(site)", body)
   }
 }

@@ -105,7 +105,7 @@ public struct SimulatedLeader: KeyspaceLeading {
   }
 
   private func write(_ batch: ForwardedBatch, _ requests: [KeyspaceRequest]) throws -> ForwardedBatch.Outcome {
-    guard checksSlots else { return try commitNow(CommandWrite(batch, commitOptions)) }
+    guard checksSlots else { return try commitNow(CommandWrite(batch, options: commitOptions)) }
     if let instance, !SimulatedInstance(cluster: cluster, name: instance).isLeader {
       try cluster.turn.withLock {
         try cluster.slotRule.check(requests, in: cluster.commands) { cluster.warnings.append($0.message) }
@@ -113,7 +113,7 @@ public struct SimulatedLeader: KeyspaceLeading {
     }
     var replies: [Result<Reply, TernError>] = []
     var outcome: ForwardedBatch.Outcome = try commitNow(
-      CommandWrite(batch, commitOptions) { replies = try execute(requests, in: $0) })
+      CommandWrite(batch, options: commitOptions) { replies = try execute(requests, in: $0) })
     if outcome.replies.isEmpty { outcome.replies = replies }
     return outcome
   }

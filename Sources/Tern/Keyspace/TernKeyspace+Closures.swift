@@ -20,7 +20,7 @@ extension TernKeyspace {
     fileID: StaticString = #fileID, line: UInt = #line, _ body: (borrowing Writer) throws -> Value
   ) async throws -> Value {
     try checkOptions()
-    return try await backend.transaction(at: CallSite(fileID, line), body)
+    return try await backend.transaction(at: CallSite(fileID, line), body: body)
   }
 
   /// Runs a closure as one transaction, at most once for `id`, so that a client may repeat its request. Once it has

@@ -17,12 +17,12 @@ extension Leader {
   }
 
   private func write(_ batch: ForwardedBatch) async throws -> ForwardedBatch.Outcome {
-    guard node.closures.slotCheck != .off else { return try await commit(CommandWrite(batch, commitOptions)) }
+    guard node.closures.slotCheck != .off else { return try await commit(CommandWrite(batch, options: commitOptions)) }
     try node.checkSlots(batch.commands)
     // Only the leader can also check the keys that a script does not name.
     var replies: [Result<Reply, TernError>] = []
     var outcome: ForwardedBatch.Outcome = try await commit(
-      CommandWrite(batch, commitOptions) { replies = try run(batch, in: $0) })
+      CommandWrite(batch, options: commitOptions) { replies = try run(batch, in: $0) })
     if outcome.replies.isEmpty { outcome.replies = replies }
     return outcome
   }

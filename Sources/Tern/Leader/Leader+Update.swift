@@ -28,7 +28,7 @@ extension Backend {
       guard let result else { return KeyChange(key: key.name, action: old == nil ? .nothing : .delete) }
       return KeyChange(key: key.name, action: .set(try coder.bytes(of: result, replacing: old, at: key.name)))
     }
-    try await self.change(key.name, at: site, prepare) { db in result = try db.update(key, change) }
+    try await self.change(key.name, at: site, prepare: prepare) { db in result = try db.update(key, change) }
     return result
   }
 }

@@ -66,7 +66,7 @@ extension Node {
     if durability == .disk { options.cancellation = .endsUnsentCall }
     // Programs clean up with this call after their task was cancelled.
     if Task.isCancelled { options.cancellation = .isIgnored }
-    do { return try await leader.commitClosure(options, at: site, body) } catch let error as TernError
+    do { return try await leader.commitClosure(options, at: site, body: body) } catch let error as TernError
       where error.serverCode == "READONLY"
     {
       throw try await whenUnlocked { refusal(CommandError(error.message)) }

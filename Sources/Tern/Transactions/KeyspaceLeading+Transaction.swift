@@ -11,7 +11,7 @@ extension KeyspaceLeading {
   public nonisolated(nonsending) func transaction<Value>(
     fileID: StaticString = #fileID, line: UInt = #line, _ body: (borrowing Writer) throws -> Value
   ) async throws -> Value {
-    try await Backend(self).transaction(at: CallSite(fileID, line), body)
+    try await Backend(self).transaction(at: CallSite(fileID, line), body: body)
   }
 
   /// Runs a closure as one transaction, at most once for `id`. Once it has committed, a call with the same id gets its

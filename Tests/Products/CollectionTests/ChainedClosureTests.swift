@@ -168,9 +168,9 @@ extension Writer {
     pending.replace("k", with: "1")
     let watch = KeyTracker()
     try watch.require("k" as Bytes)
-    #expect(pending.admits(ClosureReads(watch, Footprint())))
+    #expect(pending.admits(ClosureReads(watch, footprint: Footprint())))
     watch.dependencies = ["k"]
-    #expect(!pending.admits(ClosureReads(watch, Footprint())))
+    #expect(!pending.admits(ClosureReads(watch, footprint: Footprint())))
   }
 
   @Test func `without a lease, a closure requests exactly the ids that it needs`() async throws {

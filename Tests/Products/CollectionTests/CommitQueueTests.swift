@@ -146,7 +146,7 @@ private struct Stamp: CustomCommand {
     let trio = try await Trio()
     func bump(_ leader: SimulatedLeader) async throws {
       _ = try await leader.commit(
-        CommandWrite(ForwardedBatch(Bump(), once: nil, trio.cluster.commands), leader.commitOptions))
+        CommandWrite(ForwardedBatch(Bump(), once: nil, trio.cluster.commands), options: leader.commitOptions))
     }
     let runs = try await trio.runs(beside: bump) { try $0.increment("count") }
     #expect((4...5).contains(runs.max() ?? 0), "\(runs)")
@@ -160,7 +160,7 @@ private struct Stamp: CustomCommand {
       try await trio.runs(
         beside: {
           _ = try await $0.commit(
-            CommandWrite(ForwardedBatch(Bump(), once: nil, trio.cluster.commands), $0.commitOptions))
+            CommandWrite(ForwardedBatch(Bump(), once: nil, trio.cluster.commands), options: $0.commitOptions))
         },
         { try $0.increment("count") })
     }

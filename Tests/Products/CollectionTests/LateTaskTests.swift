@@ -38,7 +38,7 @@ private final class Bench {
     let entry = CommitEntry(.effects(value.array))
     entry.writes = PendingWrites()
     entry.writes?.replace("k", with: value)
-    call.reads = ClosureReads(KeyTracker(), Footprint())
+    call.reads = ClosureReads(KeyTracker(), footprint: Footprint())
     call.chains = true
     queue.submit(.send(entry), of: call)
     return true

@@ -118,7 +118,7 @@ struct BatchRun {
     -> Result
   {
     try await backend.onNode(otherwise: .noBatches) { host in
-      try await host.commitClosure(host.commitOptions, at: site, body).value
+      try await host.commitClosure(host.commitOptions, at: site, body: body).value
     }
   }
 

@@ -158,7 +158,7 @@ extension RecordCollection {
     -> Result
   {
     _ = try hostIfAny
-    return try await backend.transaction(at: site, body)
+    return try await backend.transaction(at: site, body: body)
   }
 
   static func check(_ lifetime: Duration?) throws(TernError) {

@@ -100,12 +100,12 @@ public struct RecordCollection<Value: Record>: Sendable {
   /// - Throws: ``TernError/Code/notEncodable`` if the id is too long.
   public func key(of id: Value.ID) throws(TernError) -> Bytes {
     let key: RecordSchema<Value>.Key = try schema.key(id)
-    guard let spellings: IDSpellings = schema.spellings(of: key) else { return backend.storedKey(of: key.name, schema) }
+    guard let spellings: IDSpellings = schema.spellings(of: key) else { return backend.storedKey(of: key.name, schema: schema) }
     let found: Bytes? = try? state.instance?.read { db in
       db.exemptCall(of: schema)
       return spellings.find(in: db)
     }
-    return backend.storedKey(of: found ?? spellings.likeliest, schema)
+    return backend.storedKey(of: found ?? spellings.likeliest, schema: schema)
   }
 
   // MARK: by id

@@ -106,7 +106,7 @@ final class RecordSchema<Value: Record>: NamedSchema {
     warnings = DeclaredNames<Value>.warnings(about: fields, labels: labels)
     computedTrees = indexes.indices.filter { indexes[$0].fields.contains { identities[$0].isDerived } }.map(
       DocumentLayout.tree)
-    fingerprints = IndexFingerprints(of: "\(name) \(Value.ID.self) \(version)", identities, indexes)
+    fingerprints = IndexFingerprints(of: "\(name) \(Value.ID.self) \(version)", fields: identities, indexes: indexes)
     clusterLayout = ClusterLayout(
       layout, fields, spellings: spellings, partitionKey: partitionKeys.first, version: version)
     uniqueIndexes = layout.uniqueIndexNames.joined(separator: "; ")

@@ -64,7 +64,7 @@ extension Leader {
       } catch {
         throw TernError(ofCommand: error)
       }
-    } _: {
+    } makeBatch: {
       try ForwardedBatch(command, once: once, node.host.commandTable)
     }
     do {

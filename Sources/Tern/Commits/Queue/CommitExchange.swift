@@ -28,7 +28,7 @@ struct CommitExchange: Sendable {
     switch (dialect, entry?.work, entry?.forwarded, departure.batch.receipt) {
     case (.singleCommits, .effects?, _, let receipt?):
       form = .singleCommit
-      batch = ForwardedBatch(departure.batch.entries.map { SingleCommit($0, receipt).request }, table)
+      batch = ForwardedBatch(departure.batch.entries.map { SingleCommit($0, receipt: receipt).request }, table)
       batch.wantsToken = true
     case (_, _, let commands?, _) where dialect != .batches:
       form = .commands

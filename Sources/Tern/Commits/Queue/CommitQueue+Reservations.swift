@@ -77,7 +77,7 @@ extension CommitQueue {
     // No call waits for this flight, and it is not repeated.
     return Flight.Departure(
       flight: Flight(Flight.Kind(database: 0, durability: nil, asksForIDs: false)),
-      batch: CommitBatch(sender: sender, entries: unused.sorted().map(CommitEntry.init(returningTurnOf:))),
+      batch: CommitBatch(sender: sender, entries: unused.sorted().map(CommitEntry.init(releasingReservationOf:))),
       wantsToken: false,
       times: (began: now - Self.returnMillisecondsMax, deadline: now + Self.returnMillisecondsMax))
   }

@@ -102,7 +102,7 @@ package struct CommitQueue {
     case .send(let entry):
       entry.claim = Claim(name: call.claimName, level: call.claimLevel)
       entry.buildTime = now - call.times.resumed
-      if entry.isTurn { entry.claim.level = .keys }
+      if entry.isReservation { entry.claim.level = .keys }
       call.entry = entry
       call.stage = .ready
       if call.reads != nil {

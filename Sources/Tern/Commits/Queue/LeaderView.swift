@@ -72,7 +72,7 @@ struct LeaderView {
     case .ids: true
     case .effects where dialect == .singleCommits: entry.isSingleCommit && !entry.ids.contains(where: \.needsCheck)
     case .effects: dialect == .batches
-    case .turn: isHere
+    case .reservation: isHere
     }
   }
 

@@ -18,7 +18,7 @@ final class CommitMemory {
     core.engine.referee = memory
     core.program.willTrimLog = { [unowned core] offset in
       memory.referee?.willTrimLog(to: offset)
-      memory.onceIDs.watchClock(of: core)
+      memory.onceIDs.observeClock(of: core)
     }
     return memory
   }

@@ -82,7 +82,7 @@ final class Referee {
       let name = Reservations.Name(sender: batch.sender, claim: entry.claim.name)
       // It builds on the entry before it. Its condition could hold by chance, and it would then use up that entry's
       // turn.
-      if let last: Verdict = verdicts.last, last.isObstacle, batch.entries[index - 1].claim.name == entry.claim.name {
+      if let last: Verdict = verdicts.last, last.isBlocked, batch.entries[index - 1].claim.name == entry.claim.name {
         if entry.footprint.rehearsal != nil { turns.widenPlace(name, for: entry) }
         verdicts.append(last)
         continue
@@ -148,7 +148,7 @@ final class Referee {
   private func obstacle(to entry: CommitEntry, as name: Reservations.Name, in db: borrowing Reader) -> Verdict? {
     var conflict: Bytes? = ""
     var written: [Bytes] = []
-    if case .turn = entry.work {
+    if case .reservation = entry.work {
       written = entry.footprint.keys.map(\.name)
     } else {
       // Nobody has written during a pause, so the entry can take effect at its start. Otherwise steady expiry could
