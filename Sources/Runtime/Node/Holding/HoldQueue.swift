@@ -1,47 +1,55 @@
 internal import TernEngine
 
-/// The outcome of a write by the embedding program that waited for durability.
+/// The outcome of a write for whose durability the embedding program has waited.
 package enum WriteOutcome: Hashable, Sendable {
   case durable
-  /// It was applied here but may not survive. The text begins with an error code.
+  /// The write was applied on this node, but may not survive a failure. The text is an error message that begins with
+  /// an error code, such as UNCERTAIN.
   case uncertain(String)
 }
 
-/// Entries that wait for the log to become durable, ordered by offset and so by time. The next one is always in front,
-/// whatever the number of entries.
+/// A FIFO queue of replies and completions that wait until the log is durable up to some offset.
+///
+/// The entries are ordered both by offset and by the time at which they began to wait. The next entry to release or
+/// expire is therefore found in constant time, however long the queue is.
 struct HoldQueue {
   enum Item {
+    /// A part of a session's held output.
     case output(Session, HeldOutput.Part)
+    /// A completion that waits for the outcome, usually on behalf of the embedding program.
     case write((WriteOutcome) -> Void)
+    /// An entry that has already been handled.
     case done
   }
 
   struct Entry {
     var item: Item
     let offset: Int64
-    /// Milliseconds of the steady clock.
+    /// When the entry began to wait, in milliseconds of the steady clock.
     let since: Int64
   }
 
   private var entries: [Entry] = []
-  private var first = 0
-  /// Entries before this one have expired.
-  private var nextToExpire = 0
+  /// The index of the front of the queue. Earlier entries have been released, and are removed in bulk later.
+  private var first: Int = 0
+  /// The index of the first entry that `nextExpired` has not returned yet. All earlier entries have timed out.
+  private var nextToExpire: Int = 0
 
   var isEmpty: Bool { first == entries.count }
   var count: Int { entries.count - first }
 
   mutating func append(_ item: Item, offset: Int64, since: Int64) {
-    // The search for the first one relies on this order.
+    // The offset is raised to that of the previous entry if necessary, because `next` looks only at the front of the
+    // queue.
     entries.append(Entry(item: item, offset: max(offset, entries.last?.offset ?? offset), since: since))
   }
 
-  /// When the entry that `next` would return began to wait.
+  /// Returns when the first entry began to wait, or nil if `next(upTo:)` would not release that entry at `offset`.
   func start(upTo offset: Int64) -> Int64? {
     first < entries.count && entries[first].offset <= offset ? entries[first].since : nil
   }
 
-  /// The next entry that depends on nothing after `offset`.
+  /// Removes and returns the first item, provided that it depends on no part of the log after `offset`.
   mutating func next(upTo offset: Int64) -> Item? {
     guard first < entries.count, entries[first].offset <= offset else { return nil }
     defer {
@@ -60,20 +68,20 @@ struct HoldQueue {
     return entries[first].item
   }
 
-  /// The next entry that has waited since `time` or longer. Output stays in the queue, as its push messages may still
-  /// be waiting.
+  /// Returns the next item that began to wait at or before `time`. An output item also stays in the queue, because its
+  /// push messages do not time out and must still be released later.
   mutating func nextExpired(_ time: Int64) -> Item? {
     nextToExpire = max(nextToExpire, first)
     guard nextToExpire < entries.count, entries[nextToExpire].since <= time else { return nil }
-    let item = entries[nextToExpire].item
+    let item: Item = entries[nextToExpire].item
     if case .write = item { entries[nextToExpire].item = .done }
     nextToExpire += 1
     return item
   }
 
-  /// When the next entry to expire began to wait.
+  /// When the oldest entry that has not timed out began to wait, or nil if there is no such entry.
   var oldest: Int64? {
-    let index = max(nextToExpire, first)
+    let index: Int = max(nextToExpire, first)
     return index < entries.count ? entries[index].since : nil
   }
 

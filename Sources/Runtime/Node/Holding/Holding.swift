@@ -2,24 +2,33 @@ internal import TernEngine
 internal import TernQuorum
 internal import TernReplication
 
-/// Output, and writes of the embedding program, that wait until the log is as durable as promised.
+/// Holds back output to clients, and completions of the embedding program, until the log is as durable as the node
+/// guarantees. Without this, a client could see a write that a crash or a failover later undoes.
+///
+/// The log is *durable* up to an offset when a quorum has committed it, or, with `appendfsync always` and no quorum,
+/// when it is on disk. A session's waiting bytes are in its `HeldOutput`, and `queue` records which offset each part of
+/// them waits for. A *push* is output that answers no request, such as a pub/sub message or a cache invalidation.
+///
+/// NodeCore+Holding.swift decides which offset is durable. The node's lock guards all state of this class.
 final class Holding: NodePart {
   private let replicas: ReplicaConnections
   let failedTransactions: FailedTransactions
   let plainReads: PlainReads
-  /// Replies that depend on log bytes after this offset are held. It follows `CommitPoint.committed` on a leader, and
-  /// the disk on a primary with `appendfsync always`. Otherwise it is `.max`.
+  /// The offset up to which the log is durable. Replies that depend on later log bytes are held. It follows
+  /// `CommitPoint.committed` on a leader, and the synced part of the append-only file on a primary with
+  /// `appendfsync always`. Otherwise it is `.max`, and nothing is held.
   @exclusivity(unchecked) var releasedOffset: Int64 = .max
-  /// The number of sessions that have `held`.
-  @exclusivity(unchecked) private(set) var sessions = 0
-  @exclusivity(unchecked) private(set) var queue = HoldQueue()
+  /// The number of sessions whose `held` output is not nil.
+  @exclusivity(unchecked) private(set) var heldSessionCount: Int = 0
+  @exclusivity(unchecked) private(set) var queue: HoldQueue = HoldQueue()
   @exclusivity(unchecked) var limits: OutputBufferLimits = OutputBufferLimits()
-  /// The part at the end of the log that only has this node's own PINGs and GETACKs, which nothing depends on.
+  /// The offsets of the most recent stretch of the log that contains only this node's own PING and GETACK messages to
+  /// replicas. No reply depends on these messages, so none waits for them.
   @exclusivity(unchecked) var ownTail: Range<Int64> = -1 ..< -1
-  /// The numbers of keys at a committed place in the log. INFO must answer at once, even without a quorum, so it is not
-  /// held like a read.
+  /// The key counts that INFO shows while writes are uncommitted. They were taken at a committed position of the log,
+  /// because INFO must answer at once even without a quorum, and so cannot be held like other reads.
   @exclusivity(unchecked) private var shownCounts: [KeyCounts]?
-  /// Taken while later writes were waiting. They are shown when those are committed.
+  /// Key counts that include uncommitted writes. They replace `shownCounts` when the log is committed up to `offset`.
   @exclusivity(unchecked) private var nextCounts: (offset: Int64, counts: [KeyCounts])?
 
   init(_ replicas: ReplicaConnections) {
@@ -29,21 +38,23 @@ final class Holding: NodePart {
     super.init(replicas.engine, replicas.effects)
   }
 
-  /// Read after every batch of commands, so it is only two words.
-  @inline(__always) var isOn: Bool { releasedOffset != .max || sessions > 0 }
+  /// Whether any output is held or may need to be held. This is checked after every batch of commands, so it reads only
+  /// two stored integers.
+  @inline(__always) var isOn: Bool { releasedOffset != .max || heldSessionCount > 0 }
 
-  /// The released part of held output. It comes before the session's reply buffer, which may only be sent if
-  /// `session.held` is nil afterwards.
+  /// Removes and returns the session's held output that may now be sent. These bytes precede the session's reply
+  /// buffer, which the driver may send only if `session.held` is nil after this call.
   func takeReleased(of session: Session) -> [UInt8] {
     guard let held = session.held else { return [] }
-    let bytes = held.takeReady()
+    let bytes: [UInt8] = held.takeReady()
     if held.isEmpty { dropHeld(of: session) }
     return bytes
   }
 
-  /// Everything that may be sent to the session now, for drivers that copy anyway.
+  /// Removes and returns all output that may be sent to the session now, including its reply buffer. This copies the
+  /// buffer, so it is meant for callers that need a copy anyway.
   func takeOutput(of session: Session) -> [UInt8] {
-    var bytes = session.held == nil ? [] : takeReleased(of: session)
+    var bytes: [UInt8] = session.held == nil ? [] : takeReleased(of: session)
     if session.held == nil, session.reply.count > 0 {
       bytes.append(contentsOf: session.reply.bytes)
       session.reply.removeAll()
@@ -54,108 +65,142 @@ final class Holding: NodePart {
   func dropHeld(of session: Session) {
     guard session.held != nil else { return }
     session.held = nil
-    sessions -= 1
+    heldSessionCount -= 1
   }
 
   // MARK: holding
 
-  /// Precedes `holdOutput` on a leader with a lease. Reads that have seen no uncommitted change then only wait for
-  /// earlier replies.
-  func exemptReads(_ inputs: UnsafeMutableBufferPointer<Engine.Input>, _ changes: RecentChanges) {
-    var woken: Set<Int64>?
+  /// Exempts plain reads (`PlainReads`) from waiting for the commit if none of their keys has an uncommitted change.
+  /// Their replies then wait only for earlier replies to the same client. Call this before `holdOutput`, and only on a
+  /// leader that holds its lease.
+  func exemptReads(_ inputs: UnsafeMutableBufferPointer<Engine.Input>, changes: RecentChanges) {
+    var wokenSessionIDs: Set<Int64>?
     for input in inputs where input.session.hasRunRead && !input.session.isAsynchronous {
       guard let reads = plainReads.committedReads(in: input, upTo: releasedOffset, changes: changes) else { continue }
-      guard reads.isWholeInput, !reads.hasTransactions, input.session.hasOnlyRead else {
+      let hasOnlyPlainReads: Bool = reads.isWholeInput && !reads.hasTransactions && input.session.hasOnlyRead
+      guard hasOnlyPlainReads else {
         exemptReplies(to: reads, of: input)
         continue
       }
-      // The output of such a session may begin with the reply to an earlier input, such as XREAD BLOCK.
-      if woken == nil { woken = Set(engine.sessions.touched.lazy.filter(\.hasTouchedData).map(\.id)) }
-      if woken?.contains(input.session.id) == false { input.session.forgetCommands() }
+      // A session that was just woken is not exempted. Its output may begin with the reply to an earlier command, such
+      // as XREAD BLOCK, which may have seen uncommitted data.
+      if wokenSessionIDs == nil {
+        wokenSessionIDs = Set(engine.sessions.touched.lazy.filter(\.hasTouchedData).map(\.id))
+      }
+      if wokenSessionIDs?.contains(input.session.id) == false { input.session.forgetCommands() }
     }
   }
 
-  /// Takes the replies to these reads out of the session's buffer, whose remaining replies will be held.
+  /// Moves the replies to `reads` out of the session's reply buffer, so that they are not held together with the
+  /// replies that follow them.
   private func exemptReplies(to reads: PlainReads.CommittedReads, of input: Engine.Input) {
     let session: Session = input.session
     let output: UnsafeRawBufferPointer = session.reply.bytes
-    guard input.replyStart == 0, !session.gates.contains(.closing), let count: Int = reads.replyByteCount(in: output)
-    else { return }
+    guard input.replyStart == 0, !session.gates.contains(.closing) else { return }
+    guard let count: Int = reads.replyByteCount(in: output) else { return }
     heldOutput(of: session).follow(UnsafeRawBufferPointer(rebasing: output[..<count]))
     session.reply.removeFirst(count)
   }
 
+  /// What the node must do after `holdOutput`.
   struct Outcome {
-    /// A reply waits for an entry that is still to be written.
+    /// Whether a reply waits for a log entry that does not exist yet, because the leader lacks its lease. The node must
+    /// append such an entry, called a barrier.
     var asksForBarrier: Bool = false
-    /// A write is answered before its commit.
+    /// Whether an asynchronous client gets the reply to a write before that write is committed.
     var hasUnawaitedWrite: Bool = false
   }
 
-  /// Holds output that depends on a part of the log that is not durable yet.
+  /// Holds all new output that depends on a part of the log that is not durable yet.
+  ///
+  /// - Parameters:
+  ///   - inputs: The batch of client input that has just been executed, if any.
+  ///   - written: The log offset at which the data end.
+  ///   - lacksLease: Whether this node is a leader whose lease has expired.
+  ///   - skipsReads: Switches on a deliberate bug for the simulator, by which array replies are not held.
+  ///   - clock: The current time, in milliseconds of the steady clock.
   func holdOutput(
     _ inputs: UnsafeMutableBufferPointer<Engine.Input>?, written: Int64, lacksLease: Bool, skipsReads: Bool,
-    _ clock: Int64
+    at clock: Int64
   ) -> Outcome {
-    let isPending = written > releasedOffset
-    // Without a lease there may be another leader. A commit of something written after the read proves that there was
-    // none. Earlier writes do not prove it: after a suspension, a leader may receive acknowledgements that are older
-    // than its successor.
-    let offset = lacksLease ? engine.log.endOffset + 1 : written
+    let isPending: Bool = written > releasedOffset
+    // Without the lease, another leader may exist. A reply then waits for the commit of an entry that is written after
+    // the read, which proves that this node was still the leader. The commit of an earlier entry proves nothing: a
+    // leader whose process was suspended may receive acknowledgements that were sent before its successor was elected.
+    let offset: Int64 = lacksLease ? engine.log.endOffset + 1 : written
     var outcome = Outcome()
     for i in 0..<(inputs?.count ?? 0) {
       guard let session = inputs?[i].session else { break }
-      if session.isAsynchronous, session.mayHaveWritten { noteUnawaited(by: session, upTo: written, &outcome) }
-      // After a suspension, commands may run before any gate shows that the lease is over.
-      let mustWait =
-        (isPending || lacksLease) && session.hasTouchedData
-        && (!session.isAsynchronous || lacksLease && engine.access.mayBeOutdated(for: session))
+      if session.isAsynchronous, session.mayHaveWritten { noteUnawaited(by: session, upTo: written, in: &outcome) }
+      let mayShowUnconfirmedData: Bool = (isPending || lacksLease) && session.hasTouchedData
+      let mustWait: Bool =
+        mayShowUnconfirmedData && awaitsDurability(session, lacksLease: lacksLease)
         && !(skipsReads && session.reply.bytes.first == UInt8(ascii: "*"))
-      if hold(session, if: mustWait, offset: offset, isPush: false, clock), lacksLease { outcome.asksForBarrier = true }
+      let isHeld: Bool = hold(session, if: mustWait, offset: offset, isPush: false, at: clock)
+      if isHeld, lacksLease { outcome.asksForBarrier = true }
       if !session.gates.contains(.blocked) { session.forgetCommands() }
     }
-    if isPending || lacksLease || sessions > 0 {
-      for session in engine.sessions.touched {
-        // Output without a request: the end of a wait (BLPOP, KEYS), a message, or an invalidation.
-        let wasWaiting = session.hasTouchedData
-        // `CommitCommand` knows whether the call of another instance has written.
-        if session.isAsynchronous, session.mayHaveWritten, !session.gates.contains(.program) {
-          noteUnawaited(by: session, upTo: written, &outcome)
-        }
-        let mustWait = isPending && (wasWaiting || listens(session)) || lacksLease && wasWaiting
-        let isHeld = hold(
-          session, if: mustWait && !session.isAsynchronous, offset: wasWaiting ? offset : written, isPush: !wasWaiting,
-          clock)
-        if isHeld, lacksLease, wasWaiting { outcome.asksForBarrier = true }
-        if wasWaiting, !session.gates.contains(.blocked) { session.forgetCommands() }
+    let mayHoldOtherOutput: Bool = isPending || lacksLease || heldSessionCount > 0
+    guard mayHoldOtherOutput else { return outcome }
+    // These sessions have output that does not answer new input: the reply to a command that was blocked (BLPOP, KEYS),
+    // a pub/sub message, or a cache invalidation.
+    for session in engine.sessions.touched {
+      let wasBlocked: Bool = session.hasTouchedData
+      let isAsynchronousWrite: Bool = session.isAsynchronous && session.mayHaveWritten
+      // Calls of another member's program are left to `CommitCommand`, which knows whether they have really written.
+      if isAsynchronousWrite, !session.gates.contains(.program) {
+        noteUnawaited(by: session, upTo: written, in: &outcome)
       }
+      let awaitsCommit: Bool = isPending && (wasBlocked || mayReceivePushes(session))
+      let needsBarrier: Bool = lacksLease && wasBlocked
+      let mustWait: Bool = (awaitsCommit || needsBarrier) && !session.isAsynchronous
+      let isHeld: Bool = hold(
+        session, if: mustWait, offset: wasBlocked ? offset : written, isPush: !wasBlocked, at: clock)
+      if isHeld, needsBarrier { outcome.asksForBarrier = true }
+      if wasBlocked, !session.gates.contains(.blocked) { session.forgetCommands() }
     }
     return outcome
   }
 
-  private func noteUnawaited(by session: Session, upTo offset: Int64, _ outcome: inout Outcome) {
+  /// Whether the session's replies wait until the data that they show are durable.
+  ///
+  /// An asynchronous client waits only if the leader lacks its lease and the client's access rights may be outdated.
+  /// The engine normally refuses such commands, but after the process was suspended they can run before the engine's
+  /// gates show that the lease has expired.
+  @inline(__always)
+  private func awaitsDurability(_ session: Session, lacksLease: Bool) -> Bool {
+    !session.isAsynchronous || lacksLease && engine.access.mayBeOutdated(for: session)
+  }
+
+  private func noteUnawaited(by session: Session, upTo offset: Int64, in outcome: inout Outcome) {
     outcome.hasUnawaitedWrite = true
     if let epoch: UInt64 = engine.deferring.leadingEpoch {
       session.deferral?.ties.noteUnawaitedWrite(epoch: epoch, offset: offset)
     }
   }
 
-  /// Holds the messages that writes after the offset `committed` have caused.
+  /// On a follower, holds the pushes that may have been caused by writes after the commit offset `committed`.
   func holdMessages(beyond committed: Int64) {
-    let (clock, offset): (Int64, Int64) = (steadyTime, engine.log.endOffset)
+    let clock: Int64 = steadyTime
+    let offset: Int64 = engine.log.endOffset
     for session in engine.sessions.touched where !session.isAsynchronous {
-      _ = hold(session, if: listens(session) && offset > committed, offset: offset, isPush: true, clock)
+      _ = hold(session, if: mayReceivePushes(session) && offset > committed, offset: offset, isPush: true, at: clock)
     }
   }
 
-  private func listens(_ session: Session) -> Bool {
+  private func mayReceivePushes(_ session: Session) -> Bool {
     !session.subscriptions.isEmpty || session.gates.contains(.monitor) || engine.tracking.sessionCount > 0
   }
 
-  /// Returns whether output is now held.
-  private func hold(_ session: Session, if mustWait: Bool, offset: Int64, isPush: Bool, _ clock: Int64) -> Bool {
-    // The reply to a replica's handshake must arrive before the stream, and the quorum may need this replica.
-    guard session.reply.count > 0, !session.gates.contains(.replica), !replicas.contains(session) else { return false }
+  /// Moves the session's reply buffer to its held output, where it waits for `offset` if `mustWait` is true. Output
+  /// that need not wait is still queued behind any output that the session already has held.
+  ///
+  /// - Returns: Whether the output was added to `queue` to wait for `offset`.
+  private func hold(_ session: Session, if mustWait: Bool, offset: Int64, isPush: Bool, at clock: Int64) -> Bool {
+    guard session.reply.count > 0 else { return false }
+    // Output to a replica is never held. The reply to its handshake must arrive before the replication stream, and the
+    // commit may depend on this very replica.
+    guard !session.gates.contains(.replica), !replicas.contains(session) else { return false }
     guard mustWait || session.held?.awaitsFile == true else {
       guard let held = session.held else { return false }
       held.follow(session.reply.bytes)
@@ -164,14 +209,16 @@ final class Holding: NodePart {
       return false
     }
     let held: HeldOutput = heldOutput(of: session)
-    let part = held.add(session.reply.bytes, offset: offset, isPush: isPush)
-    // The program of another instance words its own errors.
+    let part: HeldOutput.Part = held.add(session.reply.bytes, offset: offset, isPush: isPush)
+    // If the wait fails, a client that has only read gets an error that speaks of a read. A call from another member's
+    // program does not need this, because that program writes its own error message.
     if session.hasOnlyRead, session.origin == nil { part.failure = Self.unconfirmedReadText }
     session.reply.removeAll()
     queue.append(.output(session, part), offset: offset, since: clock)
     keepOpenWhileHeld(session)
     let limit = session.subscriptions.isEmpty ? limits.normal : limits.pubsub
-    if limit.hardBytes > 0, held.waitingBytes > limit.hardBytes, session.origin == nil {
+    let exceedsLimit: Bool = limit.hardBytes > 0 && held.waitingBytes > limit.hardBytes
+    if exceedsLimit, session.origin == nil {
       log(.warning, NodeCore.overLimitText(session, held.waitingBytes))
       engine.statistics.outputLimitDisconnections += 1
       cutOff(session)
@@ -179,15 +226,17 @@ final class Holding: NodePart {
     return true
   }
 
+  /// Returns the session's held output, which is created if the session has none.
   func heldOutput(of session: Session) -> HeldOutput {
     if let held = session.held { return held }
     let held: HeldOutput = HeldOutput()
     session.held = held
-    sessions += 1
+    heldSessionCount += 1
     return held
   }
 
-  /// QUIT after a write: the reply to the write is sent first.
+  /// If the session is about to close, postpones that until its held output has been released. For example, a client
+  /// that sends QUIT right after a write still gets the reply to the write.
   func keepOpenWhileHeld(_ session: Session) {
     guard session.gates.contains(.closing) else { return }
     session.gates.remove(.closing)
@@ -197,17 +246,20 @@ final class Holding: NodePart {
     engine.sessions.killed.removeAll { $0 === session }
   }
 
-  /// Replies to this session, from its current command on, wait for `fileIsWritten`. Returns false if nothing is held.
+  /// Holds the session's replies, starting with the reply to its current command, until `fileIsWritten` is called.
+  ///
+  /// - Returns: False if the session's replies are never held, as for asynchronous clients and replication connections.
   func holdForFile(_ session: Session) -> Bool {
-    guard engine.sessions[session.id] === session, !session.isAsynchronous,
-      session.gates.isDisjoint(with: [.primaryLink, .loader, .replica])
-    else { return false }
+    let isClient: Bool =
+      engine.sessions[session.id] === session && session.gates.isDisjoint(with: [.primaryLink, .loader, .replica])
+    guard isClient, !session.isAsynchronous else { return false }
     heldOutput(of: session).filesAwaited += 1
     return true
   }
 
-  /// Calls `completion` when the log is durable up to `offset`, or when that has become uncertain.
-  func wait(for offset: Int64, since: Int64, _ completion: @escaping (WriteOutcome) -> Void) {
+  /// Calls `completion` with `.durable` when the log is durable up to `offset`, or with `.uncertain` if the wait fails
+  /// or times out. The timeout counts from `since`, in milliseconds of the steady clock.
+  func wait(for offset: Int64, since: Int64, completion: @escaping (WriteOutcome) -> Void) {
     queue.append(.write(completion), offset: offset, since: since)
   }
 
@@ -226,19 +278,19 @@ final class Holding: NodePart {
   func release(_ session: Session, upTo offset: Int64) {
     guard let held = session.held else { return }
     if held.release(upTo: offset) { engine.sessions.touch(session) }
-    closeIfDrained(session, held)
+    closeIfDrained(session, held: held)
   }
 
   func fileIsWritten(for session: Session, durable offset: Int64) {
     guard let held = session.held, held.awaitsFile else { return }
     held.filesAwaited -= 1
     guard !held.awaitsFile else { return }
-    // Drops entries that another release has already handled.
     release(upTo: offset)
+    // The session is also released directly, because its entries may have left the queue while it waited for the file.
     release(session, upTo: offset)
   }
 
-  private func closeIfDrained(_ session: Session, _ held: HeldOutput) {
+  private func closeIfDrained(_ session: Session, held: HeldOutput) {
     guard held.closesAfterwards, !held.isWaiting else { return }
     held.closesAfterwards = false
     disconnect(session)
@@ -246,40 +298,39 @@ final class Holding: NodePart {
 
   // MARK: failing
 
-  /// Replaces one held reply by an error.
-  func fail(_ part: HeldOutput.Part, of session: Session, _ line: String) {
-    noteFailure(of: part, session)
-    session.held?.fail(part, line)
+  /// Replaces each reply in one part of the session's held output with an error.
+  func fail(_ part: HeldOutput.Part, of session: Session, error errorText: String) {
+    noteFailure(of: part, in: session)
+    session.held?.fail(part, errorText)
     release(session, upTo: .min)
   }
 
-  private func noteFailure(of part: HeldOutput.Part, _ session: Session) {
-    if !part.isPush, !part.bytes.isEmpty, session.lastCommand?.pointee.fullName == "exec" {
-      failedTransactions.note(session)
-    }
+  private func noteFailure(of part: HeldOutput.Part, in session: Session) {
+    let hasReplies: Bool = !part.isPush && !part.bytes.isEmpty
+    if hasReplies, session.lastCommand?.pointee.fullName == "exec" { failedTransactions.note(session) }
   }
 
-  /// Nothing that waits will become durable here. Every held reply is replaced by an error. Messages are not delivered,
-  /// and subscribers that miss some are disconnected, so that they notice.
-  func failAll(_ line: String) {
-    var listeners: [Session] = []
+  /// Replaces every held reply with an error. Call this when the writes that they wait for can no longer become durable
+  /// on this node. Held pushes are dropped, and their receivers are disconnected so that they notice the loss.
+  func failAll(_ errorText: String) {
+    var sessionsWithPushes: [Session] = []
     for item in queue.removeAll() {
       switch item {
       case .output(let session, let part):
         guard let held = session.held else { continue }
-        noteFailure(of: part, session)
-        held.fail(part, line)
+        noteFailure(of: part, in: session)
+        held.fail(part, errorText)
         _ = held.release(upTo: .min)
         engine.sessions.touch(session)
-        closeIfDrained(session, held)
-        if held.isWaiting { listeners.append(session) }
-      case .write(let completion): completion(.uncertain(line))
+        closeIfDrained(session, held: held)
+        if held.isWaiting { sessionsWithPushes.append(session) }
+      case .write(let completion): completion(.uncertain(errorText))
       case .done: break
       }
     }
-    for session in listeners where session.held?.isWaiting == true && !session.gates.contains(.closing) {
-      // The errors come before the gap, so they can still be sent.
-      let ready = session.held?.takeReady() ?? []
+    for session in sessionsWithPushes where session.held?.isWaiting == true && !session.gates.contains(.closing) {
+      // The errors precede the pushes that are being dropped, so they can still be sent before the connection closes.
+      let ready: [UInt8] = session.held?.takeReady() ?? []
       dropHeld(of: session)
       session.reply.removeAll()
       session.reply.unmuted { session.reply.raw(ready) }
@@ -287,9 +338,12 @@ final class Holding: NodePart {
     }
   }
 
-  /// Ends the wait of replies for which no quorum has answered in time. Returns their number.
+  /// Fails the replies and completions that began to wait at or before `limit`, because no quorum has answered in time.
+  /// Pushes keep waiting.
+  ///
+  /// - Returns: The number of queue entries that have timed out.
   func expire(since limit: Int64, plants: QuorumPlants) -> Int {
-    var count = 0
+    var count: Int = 0
     while let item = queue.nextExpired(limit) {
       switch item {
       case .output(let session, let part):
@@ -299,7 +353,7 @@ final class Holding: NodePart {
           if held.release(upTo: part.offset) { engine.sessions.touch(session) }
           continue
         }
-        fail(part, of: session, Self.timeoutText)
+        fail(part, of: session, error: Self.timeoutText)
       case .write(let completion):
         count += 1
         completion(.uncertain(Self.timeoutText))
@@ -309,22 +363,26 @@ final class Holding: NodePart {
     return count
   }
 
-  /// Not NOLEADER, which promises that nothing has run: the replies may include that of a SELECT.
+  /// The error for a held read that no quorum has confirmed. Its code is not NOLEADER, because NOLEADER guarantees that
+  /// nothing has run, and the replaced replies may include the reply to a SELECT.
   private static let unconfirmedReadText: String =
     "UNCERTAIN no quorum has confirmed the data that were read; try again"
-  static let timeoutText = "UNCERTAIN the write was not acknowledged by a quorum in time; it may or may not survive"
+  static let timeoutText: String =
+    "UNCERTAIN the write was not acknowledged by a quorum in time; it may or may not survive"
 
-  /// With `appendfsync always`, the disk has failed to store writes. Redis exits in this case, so that no client gets
-  /// an acknowledgement. An embedded node must not end the process. It closes the connections without sending the
-  /// replies, which looks the same to clients.
+  /// Closes every connection that has held output, without sending that output. Call this when the disk has failed to
+  /// store writes under `appendfsync always`.
+  ///
+  /// Redis exits in this case, so that no client gets an acknowledgement. An embedded node must not end its process,
+  /// and closing the connections looks the same to clients.
   func disconnectAll() {
     guard !queue.isEmpty else { return }
-    let waiting = queue.removeAll()
+    let waiting: [HoldQueue.Item] = queue.removeAll()
     log(
       .warning,
       """
-      Can't recover from AOF write error when the AOF fsync policy is 'always': \(sessions) clients are \
-      disconnected without an answer, and writes are refused until the disk takes them.
+      Can't recover from AOF write error when the AOF fsync policy is 'always': \(heldSessionCount) clients \
+      are disconnected without an answer, and writes are refused until the disk takes them.
       """
     )
     for item in waiting {
@@ -337,7 +395,7 @@ final class Holding: NodePart {
     }
   }
 
-  /// The connection is closed, and its held output is dropped.
+  /// Discards all of the session's output, whether held or not, and closes its connection.
   private func cutOff(_ session: Session) {
     dropHeld(of: session)
     session.reply.removeAll()
@@ -346,12 +404,13 @@ final class Holding: NodePart {
 
   // MARK: INFO
 
-  /// Replies and writes that still wait for their answer.
+  /// The number of held replies and program writes that have received neither their result nor an error yet. Replies
+  /// that were held together count as one.
   var unansweredCount: Int {
-    var rest: HoldQueue = queue
-    return rest.removeAll().count { item in
+    var copy: HoldQueue = queue
+    return copy.removeAll().count { item in
       switch item {
-      // Without bytes the request has already been answered, after its timeout.
+      // A part without bytes has timed out, so its requests have already been answered with errors.
       case .output(let session, let part): session.held != nil && !part.isPush && !part.bytes.isEmpty
       case .write: true
       case .done: false
@@ -359,14 +418,17 @@ final class Holding: NodePart {
     }
   }
 
-  /// The counts that a leader's INFO shows while writes wait for the quorum; nil if none do.
+  /// Returns the key counts that a leader's INFO shows while writes are waiting for the quorum. Returns nil if no write
+  /// is waiting, in which case the live counts are correct.
   func committedKeyCounts(dataEnd: Int64) -> [KeyCounts]? { dataEnd > releasedOffset ? shownCounts : nil }
 
-  /// Call this when `releasedOffset` has changed. `dataEnd` is nil unless this node leads.
+  /// Updates the key counts that INFO shows. Call this whenever `releasedOffset` has changed.
+  ///
+  /// - Parameter dataEnd: The log offset at which the data end, or nil if this node is not the leader.
   func noteCommittedCounts(dataEnd: Int64?) {
     guard let dataEnd else { return show(nil) }
     guard dataEnd > releasedOffset else { return show(engine.keyCounts) }
-    // A new leader has acknowledged nothing yet, and begins with the data that it was elected for.
+    // A new leader has no committed counts yet, so it starts with the counts of the data that it was elected with.
     if shownCounts == nil { shownCounts = engine.keyCounts }
     if let next = nextCounts {
       guard next.offset <= releasedOffset else { return }

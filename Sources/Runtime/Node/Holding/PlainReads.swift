@@ -1,34 +1,41 @@
 internal import TernEngine
 
-/// Recognizes plain reads: requests whose replies depend only on the keys that they name. They need not wait for writes
-/// of other keys (rules 1 and 14). In a pipeline, this holds for the plain reads before the first other command.
+/// Recognizes *plain reads*: requests, such as GET or MGET, whose replies depend only on the keys that they name. A
+/// plain read need not wait for the commit of writes to other keys (rules 1 and 14). In a pipeline, this applies only
+/// to the plain reads that precede the first command of another kind.
 ///
-/// It parses the requests a second time, so that the engine pays nothing for this. Whatever it does not understand
-/// waits for the whole log.
+/// This class parses the requests a second time, so that the engine's own path does no extra work. A request that it
+/// does not recognize waits for the whole log, which is always safe.
+///
+/// The node's lock guards the buffer for parsed arguments, which is its only state.
 final class PlainReads: NodePart {
-  /// The plain reads at the beginning of an input that the leader has run, if they have seen only committed data.
+  /// Describes the plain reads at the start of an input that the leader has executed. All of them have seen only
+  /// committed data.
   struct CommittedReads {
     var requestCount: Int = 0
-    /// No other request follows them.
+    /// Whether the input contains no further requests after these reads.
     var isWholeInput: Bool = false
-    /// The positions of the EXECs among the requests.
+    /// The indices of the EXEC commands among the requests.
     fileprivate var execPositions: [Int] = []
 
-    /// The byte count of these reads' replies at the start of `output`. nil if one of them has to wait after all.
+    /// Returns how many bytes at the start of `output` are the replies to these reads. Returns nil if the output shows
+    /// that one of the replies must wait for the commit after all.
     func replyByteCount(in output: UnsafeRawBufferPointer) -> Int? {
       var end: Int = 0
       var execs: ArraySlice<Int> = execPositions[...]
       for position in 0..<requestCount {
         let start: Int = end
-        // A push is an invalidation for another connection's cache, which a write has caused.
+        // A push message among the replies is a cache invalidation redirected from another connection. A write has
+        // caused it, and that write may be uncommitted.
         guard let next: Int = ReplyScan.end(of: output, from: start), output[start] != UInt8(ascii: ">") else {
           return nil
         }
         end = next
         guard position == execs.first else { continue }
         execs.removeFirst()
-        // An aborted transaction shows that a watched key has changed.
-        if output[start] == UInt8(ascii: "_") || output[start..<end].starts(with: "*-1".utf8) { return nil }
+        // A null reply to EXEC reveals that a watched key has changed, and that change may be uncommitted.
+        let isAborted: Bool = output[start] == UInt8(ascii: "_") || output[start..<end].starts(with: "*-1".utf8)
+        if isAborted { return nil }
       }
       return end
     }
@@ -36,18 +43,19 @@ final class PlainReads: NodePart {
     var hasTransactions: Bool { !execPositions.isEmpty }
   }
 
-  /// The plain reads with which a session's deferred commands begin on a follower: `Deferral.run`, and maybe more.
+  /// Describes the plain reads at the start of a session's deferred commands on a follower. They consist of all of
+  /// `Deferral.run`, and possibly the first part of `Deferral.later`.
   struct DeferredReads: Equatable {
     /// How many bytes at the start of `Deferral.later` belong to these reads.
     let laterByteCount: Int
   }
 
   private enum RequestKind {
-    /// A plain read, all of whose keys have passed the caller's test.
+    /// A plain read whose keys have all passed the caller's test.
     case acceptedRead
-    /// A plain read with a key that has failed that test.
+    /// A plain read with at least one key that has failed the caller's test.
     case rejectedRead
-    /// It uses no data and changes nothing, as PING.
+    /// A command that neither reads nor changes data, such as PING.
     case neutral
     case select
     case multi
@@ -56,8 +64,11 @@ final class PlainReads: NodePart {
   }
 
   private static let argumentsMax: Int = 1024
+  /// The session modes that do not affect whether a read is plain. A session in any other mode has no plain reads.
   private static let harmlessGates: Session.Gates = [.restricted, .noTouch, .noEvict, .forcesRecords]
-  private static let otherFlags: CommandFlags = [.write, .mayReplicate, .admin, .blocking, .runsScript, .prefersLeader]
+  private static let disqualifyingFlags: CommandFlags = [
+    .write, .mayReplicate, .admin, .blocking, .runsScript, .prefersLeader,
+  ]
 
   private let arguments: UnsafeMutablePointer<ArgumentView> = .allocate(capacity: PlainReads.argumentsMax)
 
@@ -65,8 +76,8 @@ final class PlainReads: NodePart {
 
   // MARK: on the leader
 
-  /// Finds the requests at the beginning of the input that have shown only data that the log had up to `offset`.
-  /// Returns nil unless one of them is a read.
+  /// Finds the requests at the start of the input that have seen only data which were already in the log at `offset`.
+  /// Returns nil if these requests include no read.
   func committedReads(in input: Engine.Input, upTo offset: Int64, changes: RecentChanges) -> CommittedReads? {
     guard input.initialGates.isSubset(of: Self.harmlessGates), !input.hasSkippedBytes else { return nil }
     let requests = UnsafeRawBufferPointer(start: input.bytes, count: input.consumed)
@@ -97,21 +108,20 @@ final class PlainReads: NodePart {
 
   // MARK: on a follower
 
-  /// Finds the plain reads with which the session's deferred commands begin, also between MULTI and EXEC.
+  /// Finds the plain reads at the start of the session's deferred commands, including reads between MULTI and EXEC.
   ///
-  /// - Returns: nil if the first deferred command is no plain read, if a key fails the test, or if the pipeline has
-  ///   other commands and may not be split again
+  /// - Returns: nil if the first deferred command is not a plain read, if a key fails `test`, or if other commands
+  ///   follow the reads and the pipeline has already been split once (`Deferral.wasSplit`).
   func deferredReads(of session: Session, whereEachKey test: (ArgumentView) -> Bool) -> DeferredReads? {
-    guard let deferral: Deferral = session.deferral, !session.isAsynchronous,
-      session.gates.subtracting([.blocked, .inMulti]).isSubset(of: Self.harmlessGates)
-    else { return nil }
+    guard let deferral: Deferral = session.deferral, !session.isAsynchronous else { return nil }
+    guard session.gates.subtracting([.blocked, .inMulti]).isSubset(of: Self.harmlessGates) else { return nil }
     var isQueuePlain: Bool = true
     engine.routing.forEachQueued(of: session) { call in
       let kind: RequestKind = self.kind(of: call.arguments, count: call.count, test: test)
       if kind != .acceptedRead, kind != .neutral { isQueuePlain = false }
     }
     guard isQueuePlain else { return nil }
-    // An EXEC also depends on the watched keys.
+    // The reply to EXEC also depends on the watched keys, so a transaction is plain only if no key is watched.
     let isUnwatched: Bool = session.transaction.watchCount == 0 && !deferral.ties.watchesKeys
     guard plainByteCount(of: deferral.run, allowsTransactions: isUnwatched, test: test) == deferral.run.count,
       let count: Int = plainByteCount(of: deferral.later, allowsTransactions: isUnwatched, test: test)
@@ -119,7 +129,7 @@ final class PlainReads: NodePart {
     return count == deferral.later.count || !deferral.wasSplit ? DeferredReads(laterByteCount: count) : nil
   }
 
-  /// The size of the plain reads with which the requests begin. nil if one of their keys fails the test.
+  /// Returns how many bytes at the start of `requests` are plain reads, or nil if one of their keys fails `test`.
   private func plainByteCount(of requests: [UInt8], allowsTransactions: Bool, test: (ArgumentView) -> Bool) -> Int? {
     requests.withUnsafeBytes { bytes in
       var next: Int = 0
@@ -129,7 +139,7 @@ final class PlainReads: NodePart {
         case .acceptedRead, .neutral: break
         case .rejectedRead: return nil
         case .multi, .exec: guard allowsTransactions else { return start }
-        // The callers' tests look for keys in the session's present database.
+        // SELECT ends the plain reads, because the callers' tests look up keys in the session's current database.
         case .select, .other: return start
         }
       }
@@ -139,7 +149,7 @@ final class PlainReads: NodePart {
 
   // MARK: single requests
 
-  /// Parses the request at `start`, and moves `start` past it.
+  /// Parses and classifies the request at the byte offset `start`, and moves `start` past the request.
   private func takeRequest(
     at start: inout Int, in requests: UnsafeRawBufferPointer, test: (ArgumentView) -> Bool
   ) -> RequestKind {
@@ -156,9 +166,10 @@ final class PlainReads: NodePart {
   private func takeInlineRequest(
     at start: inout Int, in requests: UnsafeRawBufferPointer, test: (ArgumentView) -> Bool
   ) -> RequestKind {
-    guard let newline: Int = requests[start...].firstIndex(of: 10) else { return .other }
+    guard let newline: Int = requests[start...].firstIndex(of: UInt8(ascii: "\n")) else { return .other }
     let line: Slice<UnsafeRawBufferPointer> = requests[start..<newline]
-    guard let words: [[UInt8]] = QuotedArguments.split(line.last == 13 ? line.dropLast() : line) else { return .other }
+    let text: Slice<UnsafeRawBufferPointer> = line.last == UInt8(ascii: "\r") ? line.dropLast() : line
+    guard let words: [[UInt8]] = QuotedArguments.split(text) else { return .other }
     start = newline + 1
     var encodedStart: Int = 0
     return RESPCommand.encode(words).withUnsafeBytes { takeRequest(at: &encodedStart, in: $0, test: test) }
@@ -191,12 +202,16 @@ final class PlainReads: NodePart {
     }
   }
 
-  /// SORT_RO has a second key spec for its patterns. A command of the program, and a search, can read any key.
+  /// Whether the command only reads, and its reply depends only on the keys in its arguments.
   private static func isPlain(_ command: UnsafeMutablePointer<CommandRecord>) -> Bool {
-    command.pointee.flags.contains(.readonly) && command.pointee.flags.isDisjoint(with: otherFlags)
-      && !command.pointee.hasSubcommands
-      && command.pointee.custom == nil && !command.pointee.spec.categories.contains(.search)
-      && command.pointee.spec.keys.count == 1
+    let flags: CommandFlags = command.pointee.flags
+    let onlyReads: Bool = flags.contains(.readonly) && flags.isDisjoint(with: disqualifyingFlags)
+    guard onlyReads, !command.pointee.hasSubcommands else { return false }
+    // A command that the embedding program has defined, or a search, can read keys that it does not name.
+    let mayReadAnyKey: Bool = command.pointee.custom != nil || command.pointee.spec.categories.contains(.search)
+    guard !mayReadAnyKey else { return false }
+    // Requiring a single key spec excludes SORT_RO, whose second spec stands for the keys that its patterns match.
+    return command.pointee.spec.keys.count == 1
       && command.pointee.spec.keys[0].flags.isDisjoint(with: [.notKey, .incomplete])
   }
 }

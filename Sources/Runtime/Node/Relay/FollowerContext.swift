@@ -1,5 +1,7 @@
-/// The facts that the follower's end of the relay reads. A replayed command can change them, so they are not passed as
-/// values.
+/// What `RelayFollower` needs from its node. It is used under the node's lock.
+///
+/// The follower reads these properties each time instead of receiving them as arguments, because executing a deferred
+/// command can change them.
 protocol FollowerContext: AnyObject {
   var now: Int64 { get }
   var runID: String { get }
@@ -12,10 +14,10 @@ protocol FollowerContext: AnyObject {
   var shutdown: Shutdown { get }
   var primaryEndpoint: (host: String, port: Int)? { get }
   var isConnectedToPrimary: Bool { get }
-  /// `UpstreamMachine.link`
+  /// The ID of the current replication connection to the leader (`UpstreamMachine.link`).
   var streamLink: Int { get }
   var isSyncing: Bool { get }
-  /// As for TERN READY.
+  /// Whether the node is ready to serve clients, by the test that TERN READY uses.
   var isReady: Bool { get }
   var program: EmbeddingProgram { get }
   func publishStanding()

@@ -1,43 +1,46 @@
 package import TernEngine
 
-/// A request of a follower's program to its leader. It takes the same way as those of the follower's clients. Used
-/// under the node's lock.
+/// A request from the program that embeds a follower to the leader. It travels through the relay like the commands of
+/// the follower's network clients. Use it only under the node's lock.
 package final class ProgramCall: @unchecked Sendable {
   package enum Request: Sendable {
+    /// Runs commands on the leader.
     case commands(ForwardedCommands)
-    /// Ends when this node has everything that was acknowledged until this many milliseconds ago.
+    /// Completes when this node has every write that was acknowledged more than `behind` milliseconds before the call.
     case catchUp(behind: Int64)
-    /// Ends when no failover can undo the data at this position.
+    /// Completes when the log is committed up to this position, so that no failover can undo the data.
     case commit(HistoryPosition)
   }
 
-  /// The replies of commands, in RESP3.
+  /// The result of a call. On success, it has the replies to the call's commands, encoded in RESP3.
   package typealias Outcome = Result<[UInt8], LeaderLinkFailure>
 
   let request: Request
-  fileprivate let milliseconds: Int64
+  fileprivate let timeoutMilliseconds: Int64
   fileprivate let completion: (Outcome) -> Void
-  /// By the steady clock.
+  /// When the call times out, in milliseconds of the steady clock.
   fileprivate var deadline: Int64 = .max
-  /// nil unless the call is under way.
+  /// The session that represents the call in the relay. It is nil before the call begins and after it ends.
   fileprivate(set) var session: Session?
 
-  /// - Parameter completion: called once, under the lock
+  /// - Parameter completion: Called exactly once, under the node's lock.
   package init(_ request: Request, withinMilliseconds milliseconds: Int64, _ completion: @escaping (Outcome) -> Void) {
     self.request = request
-    self.milliseconds = milliseconds
+    self.timeoutMilliseconds = milliseconds
     self.completion = completion
   }
 
   package var isUnderWay: Bool { session != nil }
 
-  /// An outcome with its replies parsed.
+  /// Parses the reply bytes of a successful outcome. A failure is passed through unchanged.
   package static func replies(in outcome: Outcome) -> Result<[RESPValue], LeaderLinkFailure> {
     outcome.flatMap { bytes in
       var parser: RESPReplyParser = RESPReplyParser(limits: .trusted)
       parser.append(bytes)
       var replies: [RESPValue] = []
-      do { while let reply: RESPValue = try parser.next() { replies.append(reply) } } catch {
+      do {
+        while let reply: RESPValue = try parser.next() { replies.append(reply) }
+      } catch {
         return .failure(.lost("the leader's reply is malformed: \(error)"))
       }
       return .success(replies)
@@ -45,28 +48,35 @@ package final class ProgramCall: @unchecked Sendable {
   }
 }
 
-/// The calls that are under way, each with a session that the engine does not know.
+/// The program's calls that are in progress on a follower. The node's lock guards them.
+///
+/// Each call gets a `Session`, so that the relay can treat it like a client. These sessions are not registered with the
+/// engine.
 final class ProgramCalls: NodePart {
-  /// Sessions are used again, as the leader keeps one of its own for each.
-  private static let idleMax: Int = 1024
+  /// The maximum number of sessions that are kept for later calls. Reusing a session saves work, because the leader
+  /// keeps a session of its own for each session of the follower.
+  private static let idleSessionsMax: Int = 1024
+  /// A session whose replies were longer than this is not reused, so that its large buffer is freed.
   private static let keptBytesMax: Int = 16 << 10
 
+  /// The calls in progress, by the ID of their session.
   private var calls: [Int64: ProgramCall] = [:]
-  private var idle: [Session] = []
-  /// Far from the ids of clients.
-  private var nextID: Int64 = 1 << 62
+  private var idleSessions: [Session] = []
+  /// The ID of the most recently created session. IDs start high enough never to collide with those of network clients.
+  private var lastSessionID: Int64 = 1 << 62
   private var earliestDeadline: Int64 = .max
-  /// The link of the stream whose leader only relays for clients, as earlier releases do.
+  /// The ID of a replication stream whose leader relays for network clients but not for programs, because it runs an
+  /// earlier release.
   var refusedStream: Int?
-  /// This node has everything that was acknowledged before this steady time.
+  /// A time of the steady clock, in milliseconds. This node has every write that was acknowledged before that time.
   var freshAt: Int64?
 
   var isEmpty: Bool { calls.isEmpty }
-  /// No call ends earlier.
+  /// A time of the steady clock before which no call times out, or nil if there are no calls.
   var nextDeadline: Int64? { calls.isEmpty ? nil : earliestDeadline }
 
   func open(_ call: ProgramCall) -> Session {
-    let session: Session = idle.popLast() ?? makeSession()
+    let session: Session = idleSessions.popLast() ?? makeSession()
     let deferral: Deferral = Deferral()
     deferral.kind = .read
     if case .commands(let commands) = call.request {
@@ -80,37 +90,41 @@ final class ProgramCalls: NodePart {
     }
     session.deferral = deferral
     call.session = session
-    call.deadline = steadyTime + min(call.milliseconds, .max / 2)
+    call.deadline = steadyTime + min(call.timeoutMilliseconds, .max / 2)
     earliestDeadline = calls.isEmpty ? call.deadline : min(earliestDeadline, call.deadline)
     calls[session.id] = call
     return session
   }
 
   private func makeSession() -> Session {
-    nextID += 1
-    let session: Session = Session(id: nextID, address: "", localAddress: "", now: 0)
+    lastSessionID += 1
+    let session: Session = Session(id: lastSessionID, address: "", localAddress: "", now: 0)
     session.gates = [.program]
     session.reply.isRESP3 = true
     return session
   }
 
-  /// Ends the session's call. Returns whether the session is kept for another one. That needs a success, as it may
-  /// still be in a queue otherwise.
+  /// Ends the session's call, and calls its completion.
+  ///
+  /// - Returns: Whether the session is kept for another call. The session of a failed call is never kept, because one
+  ///   of the relay's queues may still refer to it.
   func end(_ session: Session, failure: LeaderLinkFailure?) -> Bool {
     guard let call: ProgramCall = calls.removeValue(forKey: session.id) else { return false }
     let replies: [UInt8] = Array(session.reply.bytes)
-    let isKept: Bool = failure == nil && idle.count < Self.idleMax && replies.count <= Self.keptBytesMax
+    let isKept: Bool = failure == nil && idleSessions.count < Self.idleSessionsMax && replies.count <= Self.keptBytesMax
     call.session = nil
     session.deferral = nil
     session.reply.removeAll()
-    if isKept { idle.append(session) }
+    if isKept { idleSessions.append(session) }
     call.completion(failure.map { .failure($0) } ?? .success(replies))
     return isKept
   }
 
-  /// The caller must end them.
+  /// Returns the calls whose deadline has passed. The caller must end each of them.
   func takeOverdue() -> [ProgramCall] {
-    guard !calls.isEmpty, case let clock = steadyTime, clock >= earliestDeadline else { return [] }
+    guard !calls.isEmpty else { return [] }
+    let clock: Int64 = steadyTime
+    guard clock >= earliestDeadline else { return [] }
     earliestDeadline = calls.values.lazy.map(\.deadline).filter { $0 > clock }.min() ?? .max
     return calls.filter { $0.value.deadline <= clock }.sorted { $0.key < $1.key }.map(\.value)
   }

@@ -1,29 +1,38 @@
 internal import TernEngine
 
-/// The open questions on a link for which readers wait. Times are those of the steady clock.
+/// The unanswered questions on one link, with the sessions whose reads wait for them.
+///
+/// A *question* asks the leader how much of the log a linearizable read must see. It is either TERN-READ or
+/// TERN-COMMITTED. Each `askedAt` is in milliseconds of the steady clock.
 struct ReadQuestions {
-  /// The question that the leader has answered, with the time at which it did, in its milliseconds since 1970.
+  /// Which kind of question the leader has answered. `leaderTime` is the leader's clock when it took the position, in
+  /// milliseconds since 1970.
   enum Answer {
-    /// It serves only `PlainReads`.
+    /// An answer to TERN-COMMITTED. It is sufficient only for reads that depend on nothing but the keys that they name
+    /// (`PlainReads`).
     case plain(leaderTime: Int64)
-    /// It serves any read. The leader of an earlier release names no time.
+    /// An answer to TERN-READ, which is sufficient for any read. A leader of an earlier release sends no time.
     case position(leaderTime: Int64?)
   }
 
-  /// TERN-READ, which is answered after a commit. One is open at a time, and all reads that arrive meanwhile share the
-  /// next.
-  var position: (readers: [Session], at: Int64)?
-  /// TERN-COMMITTED, which is answered at once, for `PlainReads`. The numbers are those of `SnapshotPublisher.counts`.
-  var plain: [(number: Int64, readers: [Session], at: Int64)] = []
-  /// The ids of waiting readers that are known to need the next TERN-READ.
+  /// The open TERN-READ, which the leader answers only after its log is committed. At most one is open at a time, and
+  /// all reads that arrive in the meantime share the next TERN-READ.
+  var position: (readers: [Session], askedAt: Int64)?
+  /// The open TERN-COMMITTED questions for plain reads, oldest first. The leader answers these immediately. They are
+  /// numbered in one sequence with the questions for snapshots (`SnapshotPublisher.counts`).
+  var plain: [(number: Int64, readers: [Session], askedAt: Int64)] = []
+  /// The IDs of the waiting sessions for which TERN-COMMITTED is not enough, so that they need the next TERN-READ.
   var needingPosition: Set<Int64> = []
-  /// False once an answer to TERN-COMMITTED has shown that the leader is of an earlier release.
+  /// Whether the leader's answers to TERN-COMMITTED include the end of its data, which plain reads need. It becomes
+  /// false at the first answer from an earlier release, which omits that field.
   var leaderNamesDataEnd: Bool = true
 
   var readers: [Session] { (position?.readers ?? []) + plain.flatMap(\.readers) }
 
-  var waitingSince: Int64? { plain.first.map { min($0.at, position?.at ?? .max) } ?? position?.at }
+  /// When the oldest open question was asked, or nil if no question is open.
+  var waitingSince: Int64? { plain.first.map { min($0.askedAt, position?.askedAt ?? .max) } ?? position?.askedAt }
 
-  /// At most two open questions are of the same millisecond, so that the readers of a busy follower share them.
-  func allowsPlain(at time: Int64) -> Bool { plain.count < 2 || plain[plain.count - 2].at < time }
+  /// Whether another TERN-COMMITTED may be sent at `time`. At most two open questions may date from the same
+  /// millisecond, which makes the readers of a busy follower share questions.
+  func allowsPlain(at time: Int64) -> Bool { plain.count < 2 || plain[plain.count - 2].askedAt < time }
 }

@@ -2,12 +2,14 @@ internal import TernEngine
 internal import TernQuorum
 internal import TernReplication
 
-/// The embedding program as a client of the relay. Its calls wait, are sent and are repeated like the commands of any
-/// other client. Only their end differs: nothing is replayed here, and the program gets the outcome.
+// Makes the embedding program a client of the relay. Its calls wait, are sent and are retried like the commands of any
+// other client. They differ only in how they end: the follower never executes them locally, and passes the outcome to
+// the call's completion instead.
 extension RelayFollower {
-  /// False if the leader is known to be a Redis, or of an earlier release.
+  /// Whether the program's calls can go through the relay. It is false if the leader is known to be a Redis server, to
+  /// refuse this member's link, or to run a release that does not support such calls.
   var carriesProgram: Bool {
-    !member.isMixed && streams.refused != member.streamLink && program.refusedStream != member.streamLink
+    !member.isMixed && refusedStream != member.streamLink && program.refusedStream != member.streamLink
   }
 
   func begin(_ call: ProgramCall) {
@@ -21,9 +23,8 @@ extension RelayFollower {
       waiting.append(session)
     case .commit(let position):
       let failure: LeaderLinkFailure = .notSent("no leader has confirmed the data that were read")
-      guard !member.leads, !member.isMixed, member.includes(position) else {
-        return endCall(of: session, failure: failure)
-      }
+      let canAwaitCommit: Bool = !member.leads && !member.isMixed && member.includes(position)
+      guard canAwaitCommit else { return endCall(of: session, failure: failure) }
       guard position.offset > committed, !plants(.showsUncommitted) else { return endCall(of: session, failure: nil) }
       held.wait(for: position.offset) { [unowned self] outcome in
         if call.isUnderWay { endCall(of: session, failure: outcome == .durable ? nil : failure) }
@@ -31,22 +32,27 @@ extension RelayFollower {
     }
   }
 
-  /// Commands that have not been sent never will be. Others take effect before the program's later ones, or never.
-  func giveUp(_ call: ProgramCall, _ reason: String) {
+  /// Fails the call without waiting any longer. If its commands have not been sent yet, they never will be. If they
+  /// have been sent, they take effect either before the program's later commands or not at all.
+  func giveUp(_ call: ProgramCall, reason: String) {
     guard let session: Session = call.session else { return }
-    endCall(of: session, failure: links.contains { $0.runs[session.id] != nil } ? .lost(reason) : .notSent(reason))
+    let wasSent: Bool = links.contains { $0.runs[session.id] != nil }
+    endCall(of: session, failure: wasSent ? .lost(reason) : .notSent(reason))
   }
 
   func endOverdueCalls() {
     for call in program.takeOverdue() {
-      let leader: String? = member.primaryEndpoint.map { "the leader at \($0.host):\($0.port) did not answer in time" }
+      let timeoutText: String? = member.primaryEndpoint.map {
+        "the leader at \($0.host):\($0.port) did not answer in time"
+      }
       let isLeaderless: Bool = member.quorum?.following.namedLeader?.absence != nil
-      giveUp(call, (isLeaderless ? nil : leader) ?? engine.settings.notLeaderText)
+      giveUp(call, reason: (isLeaderless ? nil : timeoutText) ?? engine.settings.notLeaderText)
     }
   }
 
-  /// In place of a replay of the session's commands.
-  func resumeProgram(_ session: Session, _ deferral: Deferral, with gates: Session.Gates) {
+  /// Ends a program's call at the point where a network client's deferred commands would be executed locally. The call
+  /// succeeds if the leader has confirmed its read or answered its commands.
+  func resumeProgram(_ session: Session, deferral: Deferral, with gates: Session.Gates) {
     let isDone: Bool = deferral.kind == .read ? gates.contains(.confirmed) : deferral.run.isEmpty
     endCall(of: session, failure: isDone ? nil : .notSent(engine.settings.notLeaderText))
   }
@@ -55,11 +61,11 @@ extension RelayFollower {
     if !program.end(session, failure: failure) { forget(session) }
   }
 
-  /// Tells the leader which versions of records this instance reads: see `Takeover`.
+  /// Tells the leader which versions of records this member's program reads, if they have changed since the last
+  /// report. The leader may then hand its role to this member (see `Takeover`).
   func reportVersions(on link: RelayLink) {
-    guard link.takesPrograms, link.versions != member.program.versions,
-      let name: String = member.quorum?.configuration.own, member.isReady
-    else { return }
+    guard link.takesPrograms, link.versions != member.program.versions else { return }
+    guard let name: String = member.quorum?.configuration.own, member.isReady else { return }
     link.versions = member.program.versions
     let pairs: [String] = link.versions.sorted { $0.key < $1.key }.flatMap { [$0.key, String($0.value)] }
     link.output += RESPCommand.encode(words: ["REPLCONF", "TERN-VERSIONS", name] + pairs)

@@ -1,37 +1,43 @@
 internal import TernEngine
 
-/// A follower's connection to one leader, and the requests on it.
+/// A follower's connection to one leader, with the requests that are in flight on it. The node's lock guards it.
+///
+/// `Relay` describes the protocol and defines the terms *link*, *stream*, *run* and *receipt*.
 final class RelayLink {
-  /// Commands of a client that the leader has, without all of their replies.
+  /// A batch of one client's commands that was sent to the leader and has not been answered completely.
   struct Run {
     let session: Session
-    /// Counts the runs of this link, from 1.
+    /// The sequence number of this run on its link, starting at 1.
     let number: Int64
-    /// Replies that the client does not expect: those to MULTI and the queued commands.
-    var skips: Int
-    var missing: Int
+    /// The number of upcoming replies that must not reach the client. They answer MULTI and the queued commands, which
+    /// the follower has already answered itself.
+    var repliesToSkip: Int
+    /// The number of replies that the client is still waiting for.
+    var missingReplies: Int
     var receipt: ExpectedReceipt?
     var transaction: ForwardedTransaction?
-    /// See `Relay.Flag.tracksKeys`.
+    /// Whether the leader was asked to track the keys that these commands read, for client-side caching.
     let tracksKeys: Bool
-    /// The leader's epoch, if it may answer a write before the commit.
+    /// The leader's epoch if the run has a write that the leader may answer before it is committed; otherwise nil.
     let unawaitedEpoch: UInt64?
 
-    /// Passes replies on to the client, except those of a transaction. Returns the place of the last one, once it has
-    /// arrived.
-    mutating func take(_ bytes: UnsafeRawBufferPointer, isMuted: Bool, _ engine: Engine) -> Range<Int>? {
+    /// Copies the leader's replies to the client's output. The reply to EXEC is not copied, because
+    /// `ForwardedTransaction` must complete it first.
+    ///
+    /// - Returns: The range of the run's last reply in `bytes`, or nil if more replies are expected.
+    mutating func take(_ bytes: UnsafeRawBufferPointer, isMuted: Bool, engine: Engine) -> Range<Int>? {
       var start: Int = 0
       while let end: Int = ReplyScan.end(of: bytes, from: start) {
         let reply: UnsafeRawBufferPointer = UnsafeRawBufferPointer(rebasing: bytes[start..<end])
         if bytes[start] == UInt8(ascii: ">"), !session.gates.contains(.program) {
           engine.tracking.relay(reply, to: session)
-        } else if skips > 0 {
-          skips -= 1
+        } else if repliesToSkip > 0 {
+          repliesToSkip -= 1
           transaction?.noteQueuing(reply)
         } else {
           if transaction == nil, !isMuted { session.reply.raw(reply) }
-          missing -= 1
-          if missing <= 0 { return start..<end }
+          missingReplies -= 1
+          if missingReplies <= 0 { return start..<end }
         }
         start = end
       }
@@ -41,21 +47,23 @@ final class RelayLink {
 
   enum Phase: Equatable {
     case connecting
-    /// This many replies are still to come.
-    case greeting(Int)
+    /// The handshake was sent, and some of its replies have not arrived yet.
+    case greeting(missingReplies: Int)
     case ready
-    /// It takes no more requests, and ends after the last reply.
+    /// The link accepts no new requests. It is closed once its last reply has arrived.
     case retired
   }
 
-  /// The leader's release, by its reply to TERN-FROM.
+  /// Which release of Tern the leader runs, judged by its reply to TERN-FROM.
   enum Release: Equatable {
-    /// It refuses the request.
+    /// One of the first releases, which refuse TERN-FROM.
     case first
+    /// A release that accepts TERN-FROM, but lacks TERN-COMMITTED.
     case namingOrigins
-    /// It also knows TERN-COMMITTED.
+    /// A release that supports TERN-COMMITTED, but does not share scripts.
     case namingCommits
-    /// It also knows TERN-SCRIPTS, and had these.
+    /// A release that supports both TERN-COMMITTED and TERN-SCRIPTS. `digest` identifies the scripts that the leader
+    /// had at the handshake.
     case sharingScripts(digest: String)
 
     init(reply: String) {
@@ -67,43 +75,52 @@ final class RelayLink {
     }
   }
 
-  /// Ticks since the leader has last shown that it hears this link.
+  /// Counts the ticks since the leader last showed that it receives requests on this link.
   struct Silence {
     var ticks: Int = 0
-    /// Those in which its stream has moved, so that only this connection can be at fault.
-    var besideStream: Int = 0
+    /// The number of silent ticks during which the replication stream made progress. The leader was alive during these
+    /// ticks, so only this connection can be at fault.
+    var ticksWithLiveStream: Int = 0
   }
 
   let id: Int
-  /// `UpstreamMachine.link`. The relay lasts as long as the stream.
+  /// The ID (`UpstreamMachine.link`) of the replication stream that this link belongs to. The link is retired when that
+  /// stream ends.
   let stream: Int
   var phase: Phase = .connecting
   var release: Release = .namingOrigins
-  /// The leader knows `Relay.Flag.isProgram` and TERN-VERSIONS.
+  /// Whether the leader supports calls of the program (`Relay.Flag.isProgram`) and TERN-VERSIONS.
   var takesPrograms: Bool = false
   var offersLeases: Bool = false
-  /// Those that the leader has been told.
+  /// The record versions, by collection, that were last reported to the leader with TERN-VERSIONS.
   var versions: [String: Int] = [:]
   var silence: Silence = Silence()
   var parser: RESPReplyParser = RESPReplyParser(limits: .trusted)
   var output: [UInt8] = []
   var questions: ReadQuestions = ReadQuestions()
-  /// Readers that wait until the log has reached the position.
+  /// Groups of readers whose question the leader has answered. Each group waits until the follower's log has reached
+  /// `offset`.
   var catchingUp: [(offset: Int64, readers: [Session], askedAt: Int64, answer: ReadQuestions.Answer)] = []
+  /// The runs that are in flight, by client ID. A client has at most one.
   var runs: [Int64: Run] = [:]
-  /// The clients for which the leader keeps a session, with the `User.limits` that it knows.
+  /// The IDs of the clients for which the leader keeps a session, each with the access rules (`User.limits`) that were
+  /// last reported to the leader.
   var clients: [Int64: [UInt8]] = [:]
-  /// The number of the latest ping.
+  /// The sequence number of the latest ping that was sent.
   private(set) var pings: Int64 = 0
   private var runCount: Int64 = 0
 
-  init(id: Int, stream: Int) { (self.id, self.stream) = (id, stream) }
+  init(id: Int, stream: Int) {
+    self.id = id
+    self.stream = stream
+  }
 
   var isLegacy: Bool { if case .first = release { true } else { false } }
   var sharesScripts: Bool { if case .sharingScripts = release { true } else { false } }
   var namesCommits: Bool { sharesScripts || release == .namingCommits }
 
-  /// Below the lowest `proto-max-bulk-len`.
+  /// Long payloads are split into arguments of this many bytes, which is below the lowest possible
+  /// `proto-max-bulk-len`.
   private static let pieceBytes: Int = 512 << 10
 
   func ping(at time: Int64) {
@@ -117,18 +134,19 @@ final class RelayLink {
       words.map { Array($0.utf8) } + [change.name, Array((change.isSubscribed ? "1" : "0").utf8)], into: &output)
   }
 
-  /// Does nothing if the leader knows the present rights of the client's user.
+  /// Sends the access rules of the client's user to the leader, unless the leader already has the current rules.
   func reportLimits(of session: Session) {
     let limits: [UInt8] = session.user?.limits ?? []
-    guard limits != clients.updateValue(limits, forKey: session.id) ?? [], !isLegacy else { return }
+    let reportedLimits: [UInt8] = clients.updateValue(limits, forKey: session.id) ?? []
+    guard limits != reportedLimits, !isLegacy else { return }
     RESPCommand.encode(
       ["REPLCONF", "TERN-LIMITS", String(session.id)].map { Array($0.utf8) } + [limits], into: &output)
   }
 
-  /// A leader of an earlier release gets SCRIPT LOAD, from a client that does not exist and whose reply is therefore
-  /// dropped.
+  /// Sends a script to the leader. A leader that does not support TERN-SCRIPT gets SCRIPT LOAD instead, on behalf of
+  /// client 0. No such client exists, so the follower drops the reply.
   func offer(_ script: ScriptChange) {
-    func send(_ words: [String], _ bytes: [UInt8]) {
+    func send(_ words: [String], payload bytes: [UInt8]) {
       let pieces: [[UInt8]] = stride(from: 0, to: bytes.count, by: Self.pieceBytes).map {
         Array(bytes[$0...].prefix(Self.pieceBytes))
       }
@@ -136,17 +154,20 @@ final class RelayLink {
     }
     guard !sharesScripts else {
       return send(
-        ["TERN-SCRIPT", String(script.kind.rawValue), String(decoding: script.sha1, as: UTF8.self)], script.source)
+        ["TERN-SCRIPT", String(script.kind.rawValue), String(decoding: script.sha1, as: UTF8.self)],
+        payload: script.source)
     }
     let flags: String = "2" + String(UnicodeScalar(Relay.Flag.isProgram))
     send(
       ["TERN-RUN", "0", "0", flags, "", ""],
-      RESPCommand.encode([Array("SCRIPT".utf8), Array("LOAD".utf8), script.source]))
+      payload: RESPCommand.encode([Array("SCRIPT".utf8), Array("LOAD".utf8), script.source]))
     runCount += 1
   }
 
-  /// - Parameter epoch: the leader's
-  func forward(_ session: Session, _ deferral: Deferral, _ engine: Engine, epoch: @autoclosure () -> UInt64) {
+  /// Appends a TERN-RUN request with the session's deferred commands to `output`, and records the run.
+  ///
+  /// - Parameter epoch: The epoch of the leader at the other end of this link.
+  func forward(_ session: Session, deferral: Deferral, engine: Engine, epoch: @autoclosure () -> UInt64) {
     let isTransaction: Bool = deferral.kind == .transaction
     var bytes: [UInt8] = isTransaction ? [] : deferral.run
     let transaction: ForwardedTransaction? =
@@ -165,14 +186,14 @@ final class RelayLink {
     let receipt: ExpectedReceipt? =
       deferral.claimReceipt(for: session, engine.table) ? ExpectedReceipt(link: id, run: runCount + 1) : nil
     if let receipt { flags += receipt.flags }
-    let isNew: Bool = clients[session.id] == nil
+    let isNewClient: Bool = clients[session.id] == nil
     reportLimits(of: session)
-    let pieces: Int = (bytes.count + Self.pieceBytes - 1) / Self.pieceBytes
-    RESPCommand.header("*", 7 + pieces, into: &output)
+    let pieceCount: Int = (bytes.count + Self.pieceBytes - 1) / Self.pieceBytes
+    RESPCommand.header("*", 7 + pieceCount, into: &output)
     for var word in ["REPLCONF", "TERN-RUN", String(session.id), String(session.databaseIndex)] {
       word.withUTF8 { RESPCommand.bulk(UnsafeRawBufferPointer($0), into: &output) }
     }
-    let address: [UInt8] = isNew ? Array(session.address.utf8) : []
+    let address: [UInt8] = isNewClient ? Array(session.address.utf8) : []
     for word in [flags, session.user?.name ?? [], address] {
       word.withUnsafeBytes { RESPCommand.bulk($0, into: &output) }
     }
@@ -180,9 +201,10 @@ final class RelayLink {
       bytes[start...].prefix(Self.pieceBytes).withUnsafeBytes { RESPCommand.bulk($0, into: &output) }
     }
     runCount += 1
-    let isUnawaited: Bool = (session.isAsynchronous || isTransaction) && deferral.writes
+    let mayPrecedeCommit: Bool = (session.isAsynchronous || isTransaction) && deferral.writes
     runs[session.id] = Run(
-      session: session, number: runCount, skips: transaction?.skips ?? 0, missing: deferral.count, receipt: receipt,
-      transaction: transaction, tracksKeys: tracksKeys, unawaitedEpoch: isUnawaited ? epoch() : nil)
+      session: session, number: runCount, repliesToSkip: transaction?.skips ?? 0, missingReplies: deferral.count,
+      receipt: receipt, transaction: transaction, tracksKeys: tracksKeys,
+      unawaitedEpoch: mayPrecedeCommit ? epoch() : nil)
   }
 }

@@ -1,14 +1,15 @@
 internal import TernEngine
 
-/// A request of a follower to its leader: see `Relay`.
+/// A parsed request from a follower to its leader. `Relay` describes each request and its reply.
 enum RelayRequest {
+  /// The arguments of TERN-RUN, which carries a batch of one client's commands.
   struct Run {
     let client: Int64
     let database: Int
     let flags: [UInt8]
-    /// nil for the follower itself.
+    /// The name of the client's user, or nil if the commands come from the follower itself.
     let user: [UInt8]?
-    /// Empty unless the client is new.
+    /// The client's network address. It is sent only with the client's first run on a link, and is empty otherwise.
     let address: String
     let bytes: [UInt8]
 
@@ -19,7 +20,8 @@ enum RelayRequest {
   case begin
   case read
   case committed
-  /// The last command of a program's call that wants a token.
+  /// Asks for the leader's position in the log. A program's call ends with this request if the caller wants a token for
+  /// reading its own write later.
   case position
   case run(Run)
   case end(client: Int64)
@@ -31,14 +33,15 @@ enum RelayRequest {
   case script(ScriptChange)
   case scripts(digest: String)
 
-  /// nil for other options of REPLCONF.
+  /// Parses a REPLCONF command. Returns nil if its option does not belong to the relay.
   init?(_ call: Call) throws(CommandError) {
     func number(_ index: Int) throws(CommandError) -> Int64 { try call.integer(index, or: .notInteger) }
     switch call.count {
     case 8... where call.is(1, "TERN-RUN"):
       var bytes: [UInt8] = call.bytes(7)
       for index in 8..<call.count { bytes += call[index].buffer }
-      // A program's call gets an error of its own.
+      // For a program's call, `RelayLeader` checks the database later and refuses only that call. An error here would
+      // end the whole link.
       let databases: Int = call[4].buffer.contains(Relay.Flag.isProgram) ? .max : call.engine.databaseCount
       let database: Int64 = try call.integer(3, in: 0...Int64(databases - 1), or: .databaseOutOfRange)
       self = .run(

@@ -1,17 +1,21 @@
 internal import TernEngine
 
-/// Gives all forwarding members the same scripts, so that a connection keeps them under the next leader.
+/// Gives all members that forward writes the same Lua scripts, so that a client's EVALSHA still works after a change of
+/// the leader.
 ///
-/// The leader sends each change on the relay's links, ahead of the replies that depend on it. So a member has every
-/// script that its clients know of. It offers them on each new link, ahead of its clients' commands. Members with equal
-/// digests send nothing.
+/// The leader sends each change of its scripts on the relay's links, before the replies that depend on the change. A
+/// follower therefore has every script that its clients know of. On each new link, the follower offers its scripts to
+/// the leader before it forwards any commands. If both have the same *digest*, a hash of all their scripts, no scripts
+/// are sent.
 ///
-/// Scripts are not in the log: like those of Redis, they must not reach files, backups and replicas, and must not wait
-/// for a quorum.
+/// Scripts are not written to the log. As in Redis, they must not reach files, backups or replicas, and loading a
+/// script must not wait for a quorum.
+///
+/// The node's lock guards this state.
 final class ScriptSharing: NodePart {
-  /// The links of followers.
+  /// On the leader, the connections of the followers that have subscribed to changes with TERN-SCRIPTS.
   private var subscribers: [Session] = []
-  /// The latest link on which this member has offered its scripts.
+  /// On a follower, the most recent link on which this member has offered its scripts to a leader.
   private var upstream: RelayLink?
 
   override init(_ engine: Engine, _ effects: EffectList) {
@@ -21,7 +25,8 @@ final class ScriptSharing: NodePart {
 
   var digest: String { String(engine.scripting.known.texts.digest) }
 
-  /// Sends the latest changes. Call this before replies or commands are sent.
+  /// Sends new changes of the scripts to the subscribed followers, and new scripts to the leader. Call this before
+  /// sending replies or commands, which may depend on those scripts.
   func publish() {
     guard !engine.scripting.known.changes.isEmpty else { return }
     for change in exchange(&engine.scripting.known.changes, with: []) {
@@ -32,12 +37,14 @@ final class ScriptSharing: NodePart {
 
   // MARK: on a follower
 
-  /// Does nothing unless the link has just become ready.
+  /// Offers this member's scripts to the leader, and subscribes to the leader's changes. This happens once for each
+  /// link, at the first call after the link has become ready.
   func begin(on link: RelayLink) {
     guard link !== upstream, link.phase == .ready else { return }
     publish()
     upstream = link
-    // If this member leads again, an outdated order of use must not decide evictions.
+    // Scripts now run on the leader, so the local cache's order of use goes stale. It must not decide which scripts are
+    // evicted if this member leads again.
     engine.scripting.discardCompiled()
     if link.release != .sharingScripts(digest: digest) {
       for script in engine.scripting.known.texts.all { link.offer(script) }
@@ -45,32 +52,36 @@ final class ScriptSharing: NodePart {
     if link.sharesScripts { link.output += RESPCommand.encode("REPLCONF", "TERN-SCRIPTS", digest) }
   }
 
-  /// - Parameter fields: those of `Relay.Frame.script`
+  /// Applies a change of the scripts that a leader has sent.
+  ///
+  /// - Parameter fields: The elements of a `Relay.Frame.script` frame.
   func take(_ fields: [RESPValue], from link: RelayLink, leads: Bool) throws(RESPReplyParser.Malformed) {
     guard fields.count > 3, let kind = fields[1].integerValue.flatMap(ScriptChange.Kind.init),
       let sha1: [UInt8] = fields[2].bytes,
       let source: [UInt8] = fields[3].bytes
     else { throw .init("a malformed reply") }
     let change: ScriptChange = ScriptChange(kind, sha1: sha1, source: source)
-    // A former leader's last replies can bring a script that the present one lacks. Its removals might hit newer
-    // scripts.
-    let isFormer: Bool = leads || link !== upstream
-    if change.isAddition || !isFormer { engine.scripting.apply(change, isNews: isFormer) }
+    // The last frames from a former leader can add a script that the current leader lacks, so additions are applied and
+    // passed on. Its removals are ignored, because they could remove scripts that were loaded since.
+    let isFromFormerLeader: Bool = leads || link !== upstream
+    if change.isAddition || !isFromFormerLeader { engine.scripting.apply(change, isNews: isFromFormerLeader) }
   }
 
   // MARK: on the leader
 
-  func subscribe(_ session: Session, digest theirs: String) {
+  func subscribe(_ session: Session, digest followerDigest: String) {
     publish()
     forget(session)
     subscribers.append(session)
-    if theirs != digest { for script in engine.scripting.known.texts.all { send(script, to: session) } }
+    guard followerDigest != digest else { return }
+    for script in engine.scripting.known.texts.all { send(script, to: session) }
   }
 
   func forget(_ session: Session) { subscribers.removeAll { $0 === session } }
 
   func take(offer: ScriptChange, from session: Session) {
-    // A member that has missed SCRIPT FLUSH must not undo it.
+    // A follower that has not subscribed yet may have missed a SCRIPT FLUSH. Its offers must not bring the flushed
+    // scripts back, so it is told to drop them instead.
     if !engine.scripting.known.wasFlushed || subscribers.contains(where: { $0 === session }) {
       engine.scripting.adopt(offer, isNews: true)
     } else if !engine.scripting.known.texts.contains(offer.sha1) {

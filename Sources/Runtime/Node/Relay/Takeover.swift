@@ -1,47 +1,55 @@
-/// A leader's decision to hand over to a follower that reads newer versions of records, so that no command meets a
-/// record it cannot read.
+/// Decides whether a leader hands its role to a follower whose program reads newer versions of records. The handover
+/// keeps commands on the leader from meeting records that they cannot read.
 ///
-/// The follower must read all that the leader does, and more. So the role never passes back and forth.
+/// The follower must read every version that the leader reads, and at least one newer version. The role therefore never
+/// passes back and forth between two members.
 struct Takeover {
   private enum Phase {
-    /// Ticks since the report.
+    /// No handover has begun yet. `ticks` counts the ticks since the follower reported its versions.
     case wanted(ticks: Int)
     case begun
-    /// It is not tried again, since each attempt may interrupt the cluster.
-    case failed
+    /// A handover was attempted and is over. It is not repeated, since each attempt may interrupt the cluster.
+    case ended
   }
 
-  /// A new follower needs a moment until it can be chosen.
-  private static let patienceTicks: Int = 10
+  /// For how many ticks the leader holds back the follower's calls while the handover cannot begin. A follower that has
+  /// just joined needs a moment before it can be chosen as the leader.
+  private static let holdTicksMax: Int = 10
 
   private let member: String
   private let versions: [String: Int]
   private var phase: Phase = .wanted(ticks: 0)
 
-  /// - Parameter versions: by collection; those that are missing have version 1
+  /// - Parameters:
+  ///   - member: The name of the follower.
+  ///   - versions: The record version that the follower reads, by collection. A missing collection has version 1.
   init(by member: String, versions: [String: Int]) {
     self.member = member
     self.versions = versions
   }
 
-  /// The member that should be asked to lead now.
-  func successor(of own: [String: Int]) -> String? {
-    guard case .wanted = phase, own != versions, own.allSatisfy({ versions[$0.key] ?? 1 >= $0.value }) else {
-      return nil
-    }
-    return member
+  /// Returns the follower's name if the leader should hand over to it now, and nil otherwise.
+  func successor(leaderVersions: [String: Int]) -> String? {
+    guard case .wanted = phase else { return nil }
+    let readsNewerVersions: Bool =
+      leaderVersions != versions && leaderVersions.allSatisfy { versions[$0.key] ?? 1 >= $0.value }
+    return readsNewerVersions ? member : nil
   }
 
-  /// Whether the calls of the follower's program wait, so that they run there.
-  func holdsCalls(beside own: [String: Int]) -> Bool {
+  /// Whether the leader holds back the calls of the follower's program, so that they run on that follower once it has
+  /// become the leader.
+  func holdsCalls(leaderVersions: [String: Int]) -> Bool {
     switch phase {
-    case .wanted(let ticks): ticks < Self.patienceTicks && successor(of: own) != nil
+    case .wanted(let ticks): ticks < Self.holdTicksMax && successor(leaderVersions: leaderVersions) != nil
     case .begun: true
-    case .failed: false
+    case .ended: false
     }
   }
 
-  mutating func tick() { if case .wanted(let ticks) = phase { phase = .wanted(ticks: ticks + 1) } }
+  mutating func tick() {
+    if case .wanted(let ticks) = phase { phase = .wanted(ticks: ticks + 1) }
+  }
+
   mutating func begin() { phase = .begun }
-  mutating func end() { phase = .failed }
+  mutating func end() { phase = .ended }
 }

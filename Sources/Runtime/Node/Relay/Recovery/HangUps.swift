@@ -1,36 +1,45 @@
 internal import TernEngine
 
-/// A follower's clients that have closed their sending side while a blocking command was on its way.
+/// Handles a follower's clients that close their sending side while a forwarded blocking command, such as BLPOP, is
+/// unanswered.
 ///
-/// Such a client may have gone, so it must not wait for an element. But it may still read, and only the leader knows
-/// whether the command waits or has already taken one. TERN-HANGUP lets it decide: either the reply comes, or the
-/// leader ends the client's session.
+/// Such a client may be gone, so its command must not keep waiting and take an element. But the client may also still
+/// be reading, and only the leader knows whether the command has already taken an element. The follower therefore sends
+/// TERN-HANGUP and lets the leader decide: either the reply arrives, or the leader ends the client's session.
+///
+/// The node's lock guards this state.
 final class HangUps: NodePart {
   private unowned let follower: RelayFollower<NodeCore>
   private let lostReplies: LostReplies
   private let holding: Holding
-  /// By client: the run about which the leader was asked.
+  /// For each client ID, the link and the number of the run for which TERN-HANGUP was sent.
   private var asked: [Int64: (link: Int, run: Int64)] = [:]
 
-  init(_ follower: RelayFollower<NodeCore>, _ lostReplies: LostReplies, _ holding: Holding) {
-    (self.follower, self.lostReplies, self.holding) = (follower, lostReplies, holding)
+  init(_ follower: RelayFollower<NodeCore>, lostReplies: LostReplies, holding: Holding) {
+    self.follower = follower
+    self.lostReplies = lostReplies
+    self.holding = holding
     super.init(follower.engine, follower.effects)
   }
 
-  /// May be called repeatedly.
+  /// Asks the leader to end the session's blocking command, or closes the session if the leader cannot be asked.
+  /// Repeated calls for the same command send only one request.
   func note(_ session: Session) {
     guard case .host(Relay.endlessWait)? = session.blocked, !session.gates.contains(.closing) else { return }
     guard let link: RelayLink = follower.links.first(where: { $0.runs[session.id] != nil }),
       lostReplies.isCapable(link),
       let run: Int64 = link.runs[session.id]?.number
     else { return close(session) }
-    if let known = asked.updateValue((link.id, run), forKey: session.id), known == (link.id, run) { return }
+    let previous: (link: Int, run: Int64)? = asked.updateValue((link.id, run), forKey: session.id)
+    if let previous, previous == (link.id, run) { return }
     link.output += RESPCommand.encode("REPLCONF", "TERN-HANGUP", String(session.id))
     follower.flush()
   }
 
-  /// The leader will not answer the client. Returns whether its connection closes, so that the command must not be sent
-  /// again.
+  /// Closes the client's connection if the client has hung up during its current run. Call this when it is clear that
+  /// the leader will not answer that run.
+  ///
+  /// - Returns: Whether the connection was closed. If so, the command must not be sent again.
   func closes(_ client: Int64, on link: RelayLink) -> Bool {
     guard let known = asked[client], let run: RelayLink.Run = link.runs[client], known == (link.id, run.number) else {
       return false

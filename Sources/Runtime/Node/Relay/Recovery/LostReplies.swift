@@ -1,87 +1,107 @@
 internal import TernEngine
 internal import TernQuorum
 
-/// Finds the outcome of forwarded commands whose leader has not answered, so that workers outlive it.
-/// `Deferral.claimReceipt` chooses them.
+/// Finds the outcome of forwarded commands that the leader has not answered, so that clients such as job workers
+/// survive a failover without an error. `Deferral.claimReceipt` decides which commands get this protection.
 ///
-/// The leader logs the reply together with the effects (`WriteSignature`). When the reply is lost, the follower catches
-/// up with a leader, as for a read. By then the command is either in its committed log, or will never be: a new leader
-/// has fenced the old one, and the same leader has superseded the old link (rule 14). So the client gets the reply from
-/// the receipt, and without a receipt the command is sent again.
+/// For such a command, the leader writes a *receipt*: a log entry with the reply, appended atomically with the
+/// command's effects (`WriteSignature`). When the reply is lost, the follower catches up with a leader, as it does for
+/// a read. After that, the command is either in the follower's committed log or will never be applied. The reason is
+/// that either a new leader has *fenced* the old leader, which ends its ability to commit, or the same leader has
+/// stopped accepting commands from the old link (rule 14). If the log has a receipt, the client gets the reply from it.
+/// Otherwise the command is sent again.
 ///
-/// If no leader is found in time, or the log does not tell, the client gets UNCERTAIN.
+/// If no leader is found in time, or the log cannot supply the reply, the client gets UNCERTAIN.
+///
+/// The node's lock guards this state.
 final class LostReplies: NodePart {
-  private struct Doubt {
+  /// A forwarded command or transaction whose reply was lost, and which may or may not have been applied.
+  private struct UnknownOutcome {
     let run: RelayLink.Run
-    /// Counts the doubts, from 1.
+    /// A sequence number, starting at 1, in the order in which the replies were lost.
     let number: Int
+    /// When the client gets UNCERTAIN if the outcome is still unknown, in milliseconds of the steady clock.
     let deadline: Int64
   }
 
-  private static let pauseMilliseconds: Int64 = 10
+  private static let retryDelayMilliseconds: Int64 = 10
   private static let deposedPrefix: [UInt8] = Array("-UNCERTAIN this node is no longer the leader".utf8)
 
   private unowned let follower: RelayFollower<NodeCore>
-  /// The links whose leaders write receipts and know TERN-HANGUP.
+  /// The IDs of the links whose leaders write receipts and support TERN-HANGUP.
   private var capableLinks: [Int] = []
-  /// By client.
-  private var doubts: [Int64: Doubt] = [:]
-  private var doubtCount: Int = 0
-  /// The log is final for the doubts up to this number.
-  private var decidedCount: Int = 0
-  /// `.max` while a question is open.
-  private var asksAt: Int64 = .min
+  /// The commands whose outcome is still being determined, by client ID.
+  private var unknownOutcomes: [Int64: UnknownOutcome] = [:]
+  private var lastNumber: Int = 0
+  /// The highest `UnknownOutcome.number` for which the follower has caught up with a leader. For commands up to this
+  /// number, a missing receipt proves that the command was not applied.
+  private var lastDecidedNumber: Int = 0
+  /// The earliest time of the steady clock for the next attempt to catch up with a leader. It is `.max` while an
+  /// attempt is in progress.
+  private var nextCatchUpAt: Int64 = .min
 
   init(_ follower: RelayFollower<NodeCore>) {
     self.follower = follower
     super.init(follower.engine, follower.effects)
   }
 
-  var isEmpty: Bool { doubts.isEmpty }
+  var isEmpty: Bool { unknownOutcomes.isEmpty }
   private var timeout: Int64 { follower.member.quorum?.timeout(at: steadyTime) ?? 0 }
 
   func noteCapable(_ link: RelayLink) {
     capableLinks = follower.links.filter { $0 === link || isCapable($0) }.map(\.id)
   }
+
   func isCapable(_ link: RelayLink) -> Bool { capableLinks.contains(link.id) }
 
   // MARK: evidence
 
-  /// A message on `WriteSignature.receiptChannel`.
+  /// Takes a receipt from the replication stream, and records it if it belongs to a command that this member has
+  /// forwarded. `message` was published on `WriteSignature.receiptChannel`, and has the form
+  /// `runID client ticket database reply`.
   func noteReceipt(_ message: UnsafeRawBufferPointer) {
     guard message.starts(with: follower.member.runID.utf8) else { return }
     let fields: [[UInt8]] = message.split(separator: UInt8(ascii: " "), maxSplits: 4, omittingEmptySubsequences: false)
       .map { Array($0) }
     guard fields.count == 5, let client: Int64 = Decimal.parse(fields[1]),
-      let database: Int64 = Decimal.parse(fields[3]),
-      let run: RelayLink.Run = doubts[client]?.run ?? follower.links.compactMap({ $0.runs[client] }).first,
-      let receipt: ExpectedReceipt = run.receipt, receipt.ticket == fields[2], case .absent = receipt.evidence
+      let database: Int64 = Decimal.parse(fields[3])
     else { return }
-    let isWhole: Bool = database >= 0 && fields[4].withUnsafeBytes { ReplyScan.end(of: $0, from: 0) == $0.count }
-    receipt.evidence = isWhole ? .applied(reply: fields[4], database: Int(database)) : .inconclusive
+    let run: RelayLink.Run? = unknownOutcomes[client]?.run ?? follower.links.compactMap { $0.runs[client] }.first
+    guard let receipt: ExpectedReceipt = run?.receipt, receipt.ticket == fields[2] else { return }
+    guard case .absent = receipt.evidence else { return }
+    let hasCompleteReply: Bool =
+      database >= 0 && fields[4].withUnsafeBytes { ReplyScan.end(of: $0, from: 0) == $0.count }
+    receipt.evidence = hasCompleteReply ? .applied(reply: fields[4], database: Int(database)) : .inconclusive
   }
 
-  /// A full sync may have skipped receipts, and a cut may have undone some.
+  /// Marks the evidence for all unanswered commands as inconclusive. A full sync may have skipped their receipts, and
+  /// truncating the log may have undone receipts that were already seen.
   func logWasReplaced() {
-    for run in doubts.values.map(\.run) + follower.links.flatMap(\.runs.values) {
+    for run in unknownOutcomes.values.map(\.run) + follower.links.flatMap(\.runs.values) {
       run.receipt?.evidence = .inconclusive
     }
   }
 
-  // MARK: doubts
+  // MARK: unknown outcomes
 
-  /// The leader will not answer the client. Returns false if there is no way to learn the outcome.
+  /// Starts determining the outcome of the client's run, which the leader will not answer.
+  ///
+  /// - Returns: False if the outcome cannot be determined, because the run has no receipt to look for.
   func adopt(_ client: Int64, from link: RelayLink) -> Bool {
     guard isCapable(link), let run: RelayLink.Run = link.runs[client], run.receipt != nil else { return false }
-    // A receipt does not bring the script, which the client will call by its hash from now on.
+    // A receipt does not contain the script's text. Keep the script here, because the client will call it by its hash
+    // from now on.
     if run.session.deferral?.hasScripts == true { follower.keepScripts(of: run.session, isNews: true) }
     link.runs[client] = nil
-    doubtCount += 1
-    doubts[client] = Doubt(run: run, number: doubtCount, deadline: steadyTime + timeout)
+    lastNumber += 1
+    unknownOutcomes[client] = UnknownOutcome(run: run, number: lastNumber, deadline: steadyTime + timeout)
     return true
   }
 
-  /// Likewise, if the output only says that the leader was deposed before the commit.
+  /// Starts determining the outcome of the client's run if `output` is the error by which the leader reports that it
+  /// lost its leadership before the commit.
+  ///
+  /// - Returns: False if the caller should pass `output` on to the client as usual.
   func adopt(_ client: Int64, from link: RelayLink, output: [UInt8]) -> Bool {
     if output.starts(with: Self.deposedPrefix), adopt(client, from: link) { return true }
     if output.starts(with: "-UNCERTAIN".utf8), let session: Session = link.runs[client]?.session {
@@ -90,27 +110,30 @@ final class LostReplies: NodePart {
     return false
   }
 
-  /// Returns whether the follower has new work.
+  /// Finishes the commands whose outcome is decided or whose deadline has passed, and starts catching up with a leader
+  /// for the remaining commands.
+  ///
+  /// - Returns: Whether this may have created new work for `RelayFollower.serveDeferred`.
   func advance() -> Bool {
-    guard !doubts.isEmpty else { return false }
+    guard !unknownOutcomes.isEmpty else { return false }
     let clock: Int64 = steadyTime
-    let due: [Doubt] = doubts.values.filter { $0.number <= decidedCount || clock > $0.deadline }
-    for doubt in due.sorted(by: { $0.number < $1.number }) { end(doubt) }
-    guard !doubts.isEmpty, clock >= asksAt else { return !due.isEmpty }
+    let due: [UnknownOutcome] = unknownOutcomes.values.filter { $0.number <= lastDecidedNumber || clock > $0.deadline }
+    for outcome in due.sorted(by: { $0.number < $1.number }) { end(outcome) }
+    guard !unknownOutcomes.isEmpty, clock >= nextCatchUpAt else { return !due.isEmpty }
     catchUp()
     return true
   }
 
   private func catchUp() {
-    asksAt = .max
-    let completion: (Bool) -> Void = { [weak self, doubtCount] hasCaughtUp in
+    nextCatchUpAt = .max
+    let completion: (Bool) -> Void = { [weak self, lastNumber] hasCaughtUp in
       guard let self else { return }
-      if hasCaughtUp { decidedCount = doubtCount }
-      asksAt = hasCaughtUp ? .min : steadyTime + Self.pauseMilliseconds
+      if hasCaughtUp { lastDecidedNumber = lastNumber }
+      nextCatchUpAt = hasCaughtUp ? .min : steadyTime + Self.retryDelayMilliseconds
     }
     if follower.member.leads {
-      // Until this member has committed something, another one can still be elected with the rest of the old leader's
-      // log.
+      // This member has become the leader. Until it has committed an entry, another member that has more of the old
+      // leader's log could still be elected, so a missing receipt proves nothing yet.
       follower.member.confirmPosition { _, isCommitted in completion(isCommitted) }
     } else {
       follower.begin(
@@ -118,18 +141,22 @@ final class LostReplies: NodePart {
     }
   }
 
-  /// Ends the run as the leader's own frame would have.
-  private func end(_ doubt: Doubt) {
-    let client: Int64 = doubt.run.session.id
-    doubts[client] = nil
-    guard !doubt.run.session.gates.contains(.closing) else { return }
+  /// Finishes the run through the same methods that handle the leader's frames. Those methods need a link, so the run
+  /// is put on a temporary link that has no connection.
+  private func end(_ outcome: UnknownOutcome) {
+    let client: Int64 = outcome.run.session.id
+    unknownOutcomes[client] = nil
+    guard !outcome.run.session.gates.contains(.closing) else { return }
     let link: RelayLink = RelayLink(id: 0, stream: 0)
     link.phase = .retired
-    link.runs[client] = doubt.run
-    link.runs[client]?.skips = 0
-    switch doubt.number <= decidedCount ? doubt.run.receipt?.evidence : nil {
+    link.runs[client] = outcome.run
+    // A receipt has only the reply to EXEC, without the replies to MULTI and the queued commands.
+    link.runs[client]?.repliesToSkip = 0
+    let isDecided: Bool = outcome.number <= lastDecidedNumber
+    let evidence: ExpectedReceipt.Evidence? = isDecided ? outcome.run.receipt?.evidence : nil
+    switch evidence {
     case .absent?: follower.retry(client, on: link)
-    case .applied(let reply, let database)?: follower.takeOutput(reply, of: client, database: database, link)
+    case .applied(let reply, let database)?: follower.takeOutput(reply, of: client, database: database, on: link)
     case .inconclusive?, nil: follower.lose(client, on: link)
     }
   }

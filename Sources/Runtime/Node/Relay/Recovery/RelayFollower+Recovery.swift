@@ -1,19 +1,23 @@
 internal import TernEngine
 
-/// Decides what becomes of commands that the leader has not answered.
+// Decides what becomes of forwarded commands that the leader has not answered: they are sent again, their outcome is
+// looked up in the log, or they fail.
 extension RelayFollower {
-  /// The link has ended.
+  /// Handles a client's unanswered run after its link has ended. The outcome is looked up in the log if possible;
+  /// otherwise the run is treated as lost.
   func recover(_ client: Int64, on link: RelayLink) {
-    if !closesHungUp(client, on: link), member.relay?.lostReplies.adopt(client, from: link) != true {
-      lose(client, on: link)
-    }
+    guard !closesHungUp(client, on: link) else { return }
+    let isAdopted: Bool = member.relay?.lostReplies.adopt(client, from: link) == true
+    if !isAdopted { lose(client, on: link) }
   }
 
+  /// Closes the client's connection if the client has hung up during its run, and returns whether it did so.
   func closesHungUp(_ client: Int64, on link: RelayLink) -> Bool {
     member.relay?.hangUps.closes(client, on: link) == true
   }
 
-  /// The leader has not executed the client's commands, and never will.
+  /// Queues the client's commands to be sent again. Call this only if the leader has not executed them and never will.
+  /// The timeout of a blocking command is reduced by the time that it has already waited.
   func retry(_ client: Int64, on link: RelayLink) {
     guard !closesHungUp(client, on: link), let session = link.runs.removeValue(forKey: client)?.session else { return }
     if let deferral: Deferral = session.deferral, let since: Int64 = deferral.since.take(), deferral.blocks {
@@ -22,7 +26,8 @@ extension RelayFollower {
     waiting.append(session)
   }
 
-  /// The session's deferred command ends with NOLEADER or UNCERTAIN.
+  /// Call this when the session's deferred command fails with NOLEADER or UNCERTAIN. If the command is an EXEC,
+  /// `FailedTransactions` then checks whether the client hangs.
   func noteFailure(of session: Session) {
     if session.gates.contains(.inMulti) { member.holding.failedTransactions.note(session) }
   }
