@@ -24,7 +24,7 @@ extension SimulatedInstance {
     world.perform(in: node) { core, _ in core.relay?.begin(call) }
     while outcome == nil, node.core === core, world.now <= end { world.run(for: 1) }
     // A suspended process has not met the deadline.
-    if node.core === core { core?.relay?.giveUp(call, "the leader did not answer in time") }
+    if node.core === core { core?.relay?.giveUp(call, reason: "the leader did not answer in time") }
     return outcome ?? .failure(.lost("\(name) has ended"))
   }
 

@@ -28,7 +28,7 @@ enum PendingCall {
     await wait(on: node) { [host = node.host] completion in
       let call: ProgramCall = ProgramCall(request, withinMilliseconds: limit, completion)
       host.relay(call)
-      return { reason in host.soon { $0.relay?.giveUp(call, reason) } }
+      return { reason in host.soon { $0.relay?.giveUp(call, reason: reason) } }
     }
   }
 

@@ -238,7 +238,7 @@ enum ReplicationCommands {
   private static func wait(_ call: Call, local: Int?, replicas: Int, deadline: Int64?) throws(CommandError) {
     let node = call.node
     if let epoch = node.leadingEpoch,
-      call.session.deferral?.ties.hasLostWrites(in: epoch, node.quorum?.ancestry.lineage) == true
+      call.session.deferral?.ties.hasLostWrites(in: epoch, lineage: node.quorum?.ancestry.lineage) == true
     {
       return try call.closeForLostState()
     }

@@ -106,7 +106,7 @@ package struct CommitPump {
         finish(ProgramCall.replies(in: $0))
       }
       relay.begin(call)
-      giveUp = { reason in driver.soon { $0.relay?.giveUp(call, reason) } }
+      giveUp = { reason in driver.soon { $0.relay?.giveUp(call, reason: reason) } }
     } else {
       giveUp = driver.forward(exchange.commands, to: address, withinMilliseconds: limit, finish)
     }
