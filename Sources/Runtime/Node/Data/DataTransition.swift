@@ -1,6 +1,7 @@
 internal import TernQuorum
 
-/// The changes of a `DataState`. Each has the name of its method there.
+/// The transitions of a `DataState`, listed so that tests can check that each is reached. Each case is named after the
+/// method of `DataState` that performs it.
 package enum DataTransition: CoveredCase {
   case beginLoad, endLoad
   case beginSync, abandonSync, installSync

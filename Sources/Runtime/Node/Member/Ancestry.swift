@@ -2,28 +2,39 @@ internal import TernEngine
 import TernQuorum
 internal import TernReplication
 
-/// The origin of a member's data. It is in the log's markers and beats, and in RDB files.
+/// Records which cluster and which leaderships a member's data come from. A member uses this to find out whether it can
+/// follow a leader without losing committed writes (rule 12).
+///
+/// The information is stored in RDB files and in two kinds of log entries. A *marker* is the first entry of an epoch,
+/// and carries the `Lineage`. A *beat* is an entry that holds the leader's commit offset. The *fork* of two logs is the
+/// end of the part that they share.
+///
+/// The node's lock guards this state.
 struct Ancestry {
-  /// nil until a leader's marker has one.
+  /// The identity of the cluster and the offsets at which its latest epochs began. It is nil until a leader's marker
+  /// has provided a lineage.
   private(set) var lineage: Lineage?
-  /// The replication ids of its epochs, as far as they are known.
+  /// The replication id of each epoch in `lineage`, as far as the ids are known.
   var replids: [UInt64: ReplicationID] = [:]
-  /// `CommitPoint.settled`, as the file had it.
+  /// The offset up to which the log was known to be committed (`CommitPoint.settled`) when the RDB file was written, or
+  /// -1 if that is unknown.
   let savedCommit: Int64
-  /// The lineage of the leader that has last welcomed this member.
+  /// The lineage of the leader that most recently accepted this member's handshake.
   var leader: Lineage?
-  /// Why this member does not follow its leader.
+  /// The reason why this member refuses to follow its leader, or nil if it has no objection.
   var alarm: String?
-  /// The member has started with keys that belong to no epoch, such as those of a single node.
+  /// Whether the member started with keys that belong to no epoch, such as the keys of a former single node.
   var hasOutsideData: Bool = false
 
-  /// For an RDB file.
+  /// Encodes the ancestry for the field `tern-lineage` of an RDB file, as `<lineage> <settled> <epoch>=<replid> …`.
+  /// Returns nil if there is no lineage.
   func text(settled: Int64) -> String? {
     lineage.map {
       "\($0.text) \(settled)" + replids.sorted { $0.key < $1.key }.map { " \($0.key)=\($0.value)" }.joined()
     }
   }
 
+  /// Decodes the format that `text(settled:)` produces. An empty text gives an unknown ancestry.
   init(text: String = "") {
     let words: [Substring] = text.split(separator: " ")
     lineage = words.first.flatMap { Lineage($0) }
@@ -33,21 +44,27 @@ struct Ancestry {
     }
   }
 
-  mutating func noteMarker(of epoch: UInt64, _ replid: ReplicationID?, _ new: Lineage?) {
-    lineage = new
+  /// Records the marker of `epoch`, and forgets the replication ids of epochs that are older than the new lineage.
+  mutating func noteMarker(of epoch: UInt64, replid: ReplicationID?, lineage newLineage: Lineage?) {
+    lineage = newLineage
     hasOutsideData = false
     replids[epoch] = replid
-    replids = replids.filter { $0.key >= new?.firstEpoch ?? .max }
+    let firstEpoch: UInt64 = newLineage?.firstEpoch ?? .max
+    replids = replids.filter { $0.key >= firstEpoch }
   }
 
-  /// Whether the log had this id up to `offset`. The caller compares the offset with the end of the log.
+  /// Whether this member's log continues a log that had the replication id `replid` and ended at `offset`. The caller
+  /// must also check that `offset` is not beyond the end of this member's log.
   func continues(_ replid: ReplicationID?, upTo offset: Int64) -> Bool {
     replids.contains {
       $0.value == replid && lineage?.continues(QuorumPosition(historyEpoch: $0.key, offset: offset)) == true
     }
   }
 
-  /// Where the data can be continued by `leader`. Nothing is cut that is known to be committed.
+  /// Returns the position at which this member must cut its log so that `leader` can continue it.
+  ///
+  /// Returns nil if the fork or the replication id of its epoch is unknown. Also returns nil if the fork lies before
+  /// `settled`, because writes that are known to be committed are never cut.
   func fork(ofDataUpTo end: QuorumPosition, settled: Int64) -> QuorumPosition? {
     guard let leader, let fork: QuorumPosition = lineage?.fork(ofDataUpTo: end, from: leader) else { return nil }
     return fork.offset >= max(settled, 0) && replids[fork.historyEpoch] != nil ? fork : nil
@@ -59,7 +76,7 @@ struct Ancestry {
   }
 }
 
-/// Rule 12: a member never gives up what may be the only copy of a write.
+/// Enforces rule 12: a member never gives up data that may be the only copy of a write.
 extension QuorumNode {
   var ancestryText: String? { ancestry.text(settled: point.settled) }
 
@@ -67,13 +84,14 @@ extension QuorumNode {
     ancestry.fork(ofDataUpTo: end, settled: point.settled)
   }
 
-  /// The data were replaced by others, with this origin.
+  /// Takes over the ancestry and the commit offset of new data that have replaced this member's data.
   func adopt(_ new: Ancestry) {
     ancestry = new
     point.adopt(settled: new.savedCommit)
   }
 
-  /// Why following a leader with this lineage may destroy acknowledged writes; nil if it would not.
+  /// Returns the reason why following a leader with this lineage may destroy acknowledged writes, or nil if following
+  /// is safe. Also remembers the leader's lineage, and raises or clears this member's alarm.
   func objection(toLeaderWith lineage: Lineage?) -> String? {
     ancestry.leader = lineage
     let reason: String? = lineage.flatMap(loss)
@@ -86,35 +104,41 @@ extension QuorumNode {
     return alarm
   }
 
+  /// Describes the data that this member may lose by following a leader with the given lineage. Returns nil if the
+  /// member would lose nothing that may have been acknowledged.
   private func loss(under leader: Lineage) -> String? {
     guard historyEpoch > 0 else {
       guard ancestry.hasOutsideData, !hasStartedLikeLeader else { return nil }
       return "this member has data that were written outside of the cluster \(leader.cluster), as by a single node"
     }
     let end: QuorumPosition = QuorumPosition(historyEpoch: historyEpoch, offset: engine.log.endOffset)
-    let known: QuorumPosition = QuorumPosition(historyEpoch: historyEpoch, offset: point.settled)
-    if known.offset >= 0, leader.isForeign(to: ancestry.lineage?.cluster, historyEpoch: historyEpoch) {
+    let committedEnd: QuorumPosition = QuorumPosition(historyEpoch: historyEpoch, offset: point.settled)
+    if committedEnd.offset >= 0, leader.isForeign(to: ancestry.lineage?.cluster, historyEpoch: historyEpoch) {
       let own: String = ancestry.lineage?.cluster ?? ""
       return "this member has the data of the cluster \(own), and the leader those of \(leader.cluster)"
     }
     let shared: QuorumPosition? = ancestry.lineage?.fork(ofDataUpTo: end, from: leader)
     let fork: QuorumPosition? = plants.has(.trustsRecovery) ? end : shared
-    // The leader may have missed whole epochs, and its log may be the longer one nevertheless.
-    let forksEarlier: Bool = fork.map { $0.offset < min(known.offset, end.offset) } ?? false
-    if forksEarlier || leader.lacks(known) {
-      return "this member has committed writes that the leader lacks, up to offset \(known.offset) of epoch "
+    // The leader's log can be longer than this member's and still lack committed writes, if the leader has missed whole
+    // epochs. So the fork is compared with the commit offset as well.
+    let forksBeforeCommit: Bool = fork.map { $0.offset < min(committedEnd.offset, end.offset) } ?? false
+    if forksBeforeCommit || leader.lacks(committedEnd) {
+      return "this member has committed writes that the leader lacks, up to offset \(committedEnd.offset) of epoch "
         + "\(historyEpoch)"
     }
-    // A commit is recorded on disk only after it is acknowledged. So only an election proves that the rest of the log
-    // was not committed.
-    guard leader.hasRecovery(after: (fork ?? end).historyEpoch), !leader.continues(end),
-      fork.map({ Rollback.mayUndoWrites(after: $0.offset, in: engine) }) ?? true
-    else { return nil }
+    // A commit is recorded on disk only after it is acknowledged, so writes beyond the known commit offset may have
+    // been acknowledged too. An election proves that the writes which the winner lacks were not committed. A recovery
+    // proves no such thing.
+    let wasLeftOutOfRecovery: Bool = leader.hasRecovery(after: (fork ?? end).historyEpoch) && !leader.continues(end)
+    guard wasLeftOutOfRecovery else { return nil }
+    let mayUndoWrites: Bool = fork.map { Rollback.mayUndoWrites(after: $0.offset, in: engine) } ?? true
+    guard mayUndoWrites else { return nil }
     return "the cluster was recovered without this member, whose writes up to offset \(end.offset) of epoch "
       + "\(historyEpoch) may have been acknowledged"
   }
 
-  /// The founders of a cluster may all start from one snapshot. The leader's data then include this member's.
+  /// Whether this member and its leader started with identical keys from outside the cluster. That happens when the
+  /// founders of a cluster all start from one snapshot. The leader's data then include this member's data.
   private var hasStartedLikeLeader: Bool {
     outsideDigest != nil && outsideDigest == coordination?.coordinator.leadersOutsideDigest
   }

@@ -1,7 +1,10 @@
 internal import TernEngine
 
-/// `REPLCONF TERN-PEER busy=<run>`: the sign of life of a member whose lock is held by a long command. The driver sends
-/// it to the other instances, without the lock, ten times a second. Earlier releases answer with an error.
+/// The message `REPLCONF TERN-PEER busy=<run>`, which tells the other instances that a member is alive although a long
+/// command holds its lock. `<run>` identifies the sender's process.
+///
+/// The driver sends the message ten times a second, without taking the node's lock. Instances of earlier releases
+/// answer it with an error.
 package enum BusySignal {
   private static let prefix: String = "busy="
 
@@ -9,13 +12,14 @@ package enum BusySignal {
     RESPCommand.encode("REPLCONF", "TERN-PEER", prefix + identity.shortRunID)
   }
 
-  /// The sender; nil if the call is a status.
+  /// Returns the short run id of the sender if this `REPLCONF TERN-PEER` call is a busy signal. Returns nil if the call
+  /// carries an ordinary status message instead.
   static func run(in call: Call) -> String? {
     call.count == 3 && call[2].buffer.starts(with: prefix.utf8) ? String(call.text(2).dropFirst(prefix.count)) : nil
   }
 }
 
 extension NodeCore.Identity {
-  /// As the other members know this run.
+  /// The first 16 digits of the run id, by which the other members identify this start of the process.
   var shortRunID: String { String(runID.prefix(16)) }
 }

@@ -1,21 +1,25 @@
 package import TernEngine
 
-/// The commands that would change a member's role without an election, or its data without the log (rule 21).
+/// Refuses the commands that would change a member's role without an election, or its data without the log (rule 21).
 ///
-/// Their handlers ask here, so the same holds inside MULTI, in scripts, and for calls from Swift.
+/// The commands' handlers call these checks themselves, so the refusals also apply inside MULTI, in scripts, and to
+/// calls from Swift.
 extension NodeCore {
-  /// Whether the members hold the elections. Until this member has started, its configuration decides.
+  /// Whether the members elect their leader themselves, rather than leaving that to sentinels. Until this member's
+  /// coordinator has started, the answer comes from the configuration.
   private var holdsOwnElections: Bool { coordination == nil ? configuration.membersElect : membersElect }
 
-  /// The command that moves the leadership of this member's quorum.
+  /// The name of the command that an operator must use to move the leadership to another member.
   var handoverCommand: String { holdsOwnElections ? "TERN HANDOVER" : "SENTINEL FAILOVER" }
 
-  /// The error for a write that passes the gates, such as a mirror's. A member that does not lead would not log it.
+  /// The error for an internal write that bypasses the engine's usual checks, such as a mirror's write, or nil if the
+  /// write is allowed. A member that does not lead must refuse, because it would not log the write.
   package var ownWriteRefusal: CommandError? {
     quorum != nil && isReplica ? CommandError("READONLY this member does not lead: ask the leader") : nil
   }
 
-  /// A member that obeyed REPLICAOF would leave the epochs, and no sentinel might be there to bring it back.
+  /// Refuses REPLICAOF if the members elect their leader themselves. A member that obeyed the command would stop
+  /// following the elected leaders, and there might be no sentinel to bring it back.
   func checkReplicaOf() throws(CommandError) {
     guard holdsOwnElections else { return }
     throw CommandError(
@@ -23,8 +27,11 @@ extension NodeCore {
         + "or TERN RECOVER if most voters are lost for good")
   }
 
-  /// Checks TERN PREPARE, FENCE, PROMOTE and FOLLOW. Tern's sentinels, which name their connections, keep the rules
-  /// of an election. Orders by hand could promote a member that lacks acknowledged writes.
+  /// Refuses TERN PREPARE, FENCE, PROMOTE and FOLLOW if the members elect their leader themselves, unless the command
+  /// comes from a sentinel.
+  ///
+  /// Tern's sentinels, which are recognized by the names of their connections, obey the rules of an election. Commands
+  /// typed by hand could promote a member that lacks acknowledged writes.
   func checkElectionOrder(from session: Session) throws(CommandError) {
     guard holdsOwnElections, !session.name.starts(with: "sentinel-".utf8) else { return }
     throw CommandError(

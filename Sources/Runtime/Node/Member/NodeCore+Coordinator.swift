@@ -2,12 +2,17 @@ package import TernEngine
 package import TernQuorum
 internal import TernReplication
 
-/// Passes events to the `Coordinator`, and carries out its actions.
+/// Connects the node to its `Coordinator`, the state machine that finds the other instances and runs elections. This
+/// extension passes events to the coordinator and carries out the actions that it returns, under the node's lock.
+///
+/// A member's *promise* is the highest epoch that it has agreed to, which it stores on disk. A *fence* is the request
+/// to promise a new epoch.
 extension NodeCore {
-  /// Whether the members decide about failovers now, and not the sentinels.
+  /// Whether failovers are currently decided by the members themselves, rather than by sentinels.
   package var membersElect: Bool { coordination?.coordinator.membersElect ?? false }
 
-  /// Called when the node's promise is loaded.
+  /// Creates the coordinator if the configuration lets the members elect. Called once the node's data and its stored
+  /// promise have been loaded.
   func beginCoordination() {
     var observer: MemberObserver = MemberObserver()
     guard configuration.membersElect, let local = observer.state(of: self) else { return }
@@ -15,6 +20,7 @@ extension NodeCore {
       Coordinator(configuration.coordinatorSettings, run: process.identity.shortRunID, local))
   }
 
+  /// Plants bugs in the coordinator, so that the simulator can prove that its checks find them.
   package func plant(_ plants: QuorumPlants) { coordination?.coordinator.settings.plants = plants }
 
   // MARK: events
@@ -33,7 +39,11 @@ extension NodeCore {
     }
   }
 
-  /// See `Coordinator.linkEnded`.
+  /// Reports that a connection to another instance has closed, or could not be opened.
+  ///
+  /// - Parameters:
+  ///   - isRefused: Whether nothing listens at the address.
+  ///   - rejection: The reason why one side did not accept the other's certificate, if that ended the connection.
   package func peerEnded(link: PeerLinkID, isRefused: Bool, rejection: String? = nil, now: Int64) {
     switch link {
     case .coordinator(let id):
@@ -42,18 +52,23 @@ extension NodeCore {
     }
   }
 
-  /// - Parameter problem: why the answer may be incomplete
+  /// Reports the addresses that the driver has found in response to `PeerEffect.discover`.
+  ///
+  /// - Parameter problem: The reason why the list may be incomplete, or nil if the lookup succeeded.
   package func discovered(_ addresses: [ServerAddress], problem: String?, now: Int64) {
     peerEvent(now) { coordination?.coordinator.discovered(addresses, problem: problem) }
   }
 
-  private func peerEvent(_ now: Int64, steps: Bool = true, _ body: () -> Void) {
+  /// Runs `body` as one event of the node. If `steps` is true, the coordinator takes a step afterwards.
+  private func peerEvent(_ now: Int64, steps: Bool = true, body: () -> Void) {
     setTime(now)
     body()
     if steps { coordination?.nextStep = .min }
     afterEvent()
   }
 
+  /// Replies to another instance's status message with this instance's status, after the coordinator has acted on the
+  /// message.
   func answerStatus(_ session: Session) {
     coordinate()
     let words: [String] = coordination?.coordinator.reply() ?? []
@@ -64,25 +79,27 @@ extension NodeCore {
 
   var coordinationDeadline: Int64? { quorum?.isReady == true ? coordination?.nextStep : nil }
 
+  /// Requests a step of the coordinator if its timer has expired. `coordinate` then takes the step.
   func advanceCoordination() {
     if let coordination, steadyTime >= coordination.nextStep { coordination.nextStep = .min }
   }
 
-  /// Lets the coordinator act if anything has happened that concerns it.
+  /// Runs the coordinator and carries out its actions, if an event or its timer has requested a step.
   func coordinate() {
-    guard let coordination, coordination.nextStep == .min, !coordination.isStepping, quorum?.isReady == true else {
-      return
-    }
+    guard let coordination, coordination.isStepDue else { return }
+    guard quorum?.isReady == true else { return }
     coordination.isStepping = true
     coordination.preflight.advance(self)
-    // Handovers can follow each other within one tick.
+    // The statistics record the epoch at each step, not only at ticks, because several handovers can happen within one
+    // tick.
     process.vitals.note(historyEpoch: quorum?.historyEpoch ?? 0)
-    // An election in which nothing waits has fewer steps.
+    // Actions change the node's state, so the coordinator steps again until it has nothing to do. Eight steps are more
+    // than a whole election needs, even if the election never has to wait.
     for _ in 0..<8 {
       guard var local = coordination.observer.state(of: self) else { break }
       coordination.preflight.addFindings(to: &local)
       let actions: [CoordinatorAction] = coordination.coordinator.step(local, at: steadyTime)
-      for action in actions { perform(action, coordination) }
+      for action in actions { perform(action, for: coordination) }
       if actions.isEmpty { break }
     }
     if !coordination.isDraining, engine.pause.isOn(.election) { reviewElectionPause() }
@@ -94,7 +111,7 @@ extension NodeCore {
     if case .resigning = shutdown.phase { advanceShutdown() }
   }
 
-  private func perform(_ action: CoordinatorAction, _ coordination: Coordination) {
+  private func perform(_ action: CoordinatorAction, for coordination: Coordination) {
     guard let quorum else { return }
     switch action {
     case .log(let level, let text): log(level, text)
@@ -129,7 +146,9 @@ extension NodeCore {
       if isOn { engine.startPause(.election, until: .max, allCommands: false) }
       reviewElectionPause()
     case .change(let change):
-      if case .success(let new)? = quorum.machine?.membership(after: change, now: steadyTime) { append(new) { _ in } }
+      if case .success(let membership)? = quorum.machine?.membership(after: change, now: steadyTime) {
+        append(membership) { _ in }
+      }
     case .recordMembers(let former): recordMembers(restoring: former)
     case .recover: recover(now: now) { _ in }
     case .rename:
@@ -141,39 +160,50 @@ extension NodeCore {
     }
   }
 
-  /// A stopping member can win its own handover when the others stop, too. It must not run writes that nobody is left
-  /// to commit.
+  /// Resumes the writers that were paused for a handover, unless they must go on waiting.
+  ///
+  /// A member that is shutting down can win the election of its own handover if the other members are stopping too. Its
+  /// writers then stay paused until it has committed in the new epoch, because no member may be left to commit their
+  /// writes.
   private func reviewElectionPause() {
     let mayBeAlone: Bool = leads && shutdown.phase != .none && quorum?.committed == nil
     if coordination?.isDraining == false, !mayBeAlone { engine.endPause(.election) }
-    // The end of the pause executes the writes that waited.
+    // Ending the pause executes the waiting writes, whose replies must now be held until they are committed.
     holdNewOutput()
   }
 
-  /// Clients that use sentinels ask for the leader only when they connect.
+  /// Disconnects the idle clients of a former leader that does not forward writes. Clients that use sentinels ask for
+  /// the leader's address only when they connect, so they would otherwise stay with this node.
   private func dismissClients() {
-    for session in engine.sessions.inOrder
-    where session.deferral != nil && !session.isAsynchronous && session.held == nil {
-      let isOwn: Bool = session.name.starts(with: "tern-".utf8) || session.libraryName.starts(with: "tern-".utf8)
-      guard !isOwn, session.blocked == nil, session.reply.count == 0, !replicas.contains(session) else { continue }
+    for session in engine.sessions.inOrder {
+      let usesQuorum: Bool = session.deferral != nil && !session.isAsynchronous
+      let isIdle: Bool = session.held == nil && session.blocked == nil && session.reply.count == 0
+      guard usesQuorum, isIdle else { continue }
+      let belongsToTern: Bool =
+        session.name.starts(with: "tern-".utf8) || session.libraryName.starts(with: "tern-".utf8)
+      guard !belongsToTern, !replicas.contains(session) else { continue }
       engine.kill(session)
     }
   }
 
+  /// Returns a random member id of hexadecimal digits. The top bit is set so that the number always has enough digits.
   static func memberID(using random: inout some RandomNumberGenerator) -> MemberName {
     String(String(random.next() | 1 << 63, radix: 16).suffix(MemberNames.idCount))
   }
 
   // MARK: orders of operators
 
-  /// - Parameter completion: takes an error, or nil when the change is committed; called under the lock
-  package func perform(_ order: ClusterOrder, now: Int64, _ completion: @escaping (String?) -> Void) {
+  /// Carries out an operator's order to add a member, remove a member or hand over the leadership.
+  ///
+  /// - Parameter completion: Receives an error, or nil once the change is committed. It is called under the node's
+  ///   lock.
+  package func perform(_ order: ClusterOrder, now: Int64, completion: @escaping (String?) -> Void) {
     setTime(now)
-    perform(order, completion)
+    perform(order, completion: completion)
     afterEvent()
   }
 
-  func perform(_ order: ClusterOrder, _ completion: @escaping (String?) -> Void) {
+  func perform(_ order: ClusterOrder, completion: @escaping (String?) -> Void) {
     guard let quorum else { return completion(QuorumCommands.asynchronous.line) }
     guard leads else { return completion(engine.settings.notLeaderText) }
     func id(_ text: String) -> MemberName { coordination?.coordinator.member(called: text) ?? text }
@@ -182,33 +212,37 @@ extension NodeCore {
       if let refusal: String = coordination?.coordinator.refusal(toSeat: id(text)) {
         return completion("ERR \(refusal)")
       }
-      change(.add(id(text)), of: id(text), completion)
+      change(.add(id(text)), of: id(text), completion: completion)
     case .remove(let text) where id(text) == quorum.configuration.own && membersElect:
-      // Its successor removes it.
+      // A leader does not remove itself. It hands over the leadership and marks itself as barred from voting, so that
+      // its successor removes it.
       guard handOver(to: nil, completion) else { return }
       coordination?.coordinator.setBarred(id(text), true)
-    case .remove(let text): change(.remove(id(text)), of: id(text), completion)
+    case .remove(let text): change(.remove(id(text)), of: id(text), completion: completion)
     case .handOver(let text) where text.map(id) == quorum.configuration.own: completion(nil)
     case .handOver(let text): handOver(to: text.map(id), completion)
     }
   }
 
-  private func change(_ change: QuorumMembership.Change, of name: MemberName, _ completion: @escaping (String?) -> Void)
-  {
+  private func change(_ change: QuorumMembership.Change, of name: MemberName, completion: @escaping (String?) -> Void) {
     guard let machine = quorum?.machine else { return }
     switch machine.membership(after: change, now: steadyTime) {
     case .failure(let refusal): completion(refusal.text)
     case .success(let membership):
       coordination?.coordinator.setBarred(name, change == .remove(name))
-      append(membership, completion)
+      append(membership, completion: completion)
       coordination?.nextStep = .min
     }
   }
 
+  /// Begins to hand the leadership to the named member, or to any suitable member if `name` is nil. Returns false if
+  /// the handover is refused. `completion` receives an error, or nil once the handover has succeeded.
   @discardableResult
   func handOver(to name: MemberName?, _ completion: @escaping (String?) -> Void) -> Bool {
     let refusal: String? =
-      if let coordination { coordination.coordinator.handOver(to: name) } else {
+      if let coordination {
+        coordination.coordinator.handOver(to: name)
+      } else {
         "the sentinels hold the elections: use SENTINEL FAILOVER"
       }
     if let refusal {
@@ -220,19 +254,20 @@ extension NodeCore {
     return true
   }
 
-  /// Writes the configured members, or the founders, to the log.
+  /// Writes the current list of members to the log as a new version. Until the first such entry, the list comes only
+  /// from the configuration or from the founding of the cluster.
   ///
-  /// - Parameter former: a voter that gets its seat back
+  /// - Parameter former: A former voter to add to the list again, if any.
   func recordMembers(restoring former: MemberName? = nil) {
     guard let machine = quorum?.machine, machine.mayChangeMembers else { return }
     let old: QuorumMembership = machine.membership
     let version: QuorumMembership.Version = .init(epoch: machine.epoch, number: old.version.number + 1)
-    append(QuorumMembership(version: version, names: old.names + (former.map { [$0] } ?? []), copies: old.copies)) {
-      _ in
-    }
+    let names: [MemberName] = old.names + (former.map { [$0] } ?? [])
+    append(QuorumMembership(version: version, names: names, copies: old.copies)) { _ in }
   }
 
-  /// nil unless the members elect.
+  /// The state of the whole cluster as this member sees it, or nil if this node is not configured for elections by the
+  /// members.
   package var clusterReport: ClusterReport? {
     guard let quorum, let coordination else { return nil }
     var report: ClusterReport = coordination.coordinator.report(own: status.collections)

@@ -2,29 +2,41 @@ internal import TernEngine
 internal import TernQuorum
 internal import TernReplication
 
-/// Renews a leader's lease and spreads its commit offset without writing to the log, so that neither depends on a disk.
+/// Sends and answers *heartbeats*, which renew a leader's lease and tell the followers its commit offset. Heartbeats
+/// travel in the replication stream but are not written to the log, so neither purpose depends on a disk.
 ///
-///     REPLCONF TERN-BEAT end time committed leaseEnd        in the stream, between two transactions
-///     REPLCONF TERN-BEAT end time hasReplicas               the answer, which grants a lease
+///     REPLCONF TERN-BEAT end time committed leaseEnd        the heartbeat, sent between two transactions
+///     REPLCONF TERN-BEAT end time hasReplicas               the follower's answer, which grants a lease
 ///
-/// `end` is that of the leader's log, and the times are those of its steady clock. A *beat* in the log follows only new
-/// commits, so that the files know what is committed (rule 12). Members of earlier releases get beats all the time.
+/// `end` is the end offset of the leader's log. `time` and `leaseEnd` are milliseconds of the leader's steady clock.
+///
+/// A *beat*, in contrast, is a log entry that holds the commit offset, so that the files record what is committed (rule
+/// 12). The leader normally appends a beat only after new commits. While a member of an earlier release follows, which
+/// does not understand heartbeats, the leader appends a beat in every round of heartbeats.
+///
+/// Everything here runs under the node's lock.
 extension NodeCore {
-  /// Also that of a `LeaseNotice`.
+  /// The first bytes of an encoded heartbeat. An encoded `LeaseNotice` begins with the same bytes.
   private static let heartbeatPrefix: [UInt8] = Array("*6\r\n$8\r\nREPLCONF\r\n$9\r\nTERN-".utf8)
-  /// How a notice begins that also carries an `IDClass`.
+  /// The first bytes of an encoded `LeaseNotice` that also carries an `IDClass`, and therefore has two more arguments.
   private static let grantPrefix: [UInt8] = Array("*8\r\n$8\r\nREPLCONF\r\n$9\r\nTERN-HOLD".utf8)
 
-  /// Keeps changing while a quorum answers the leader; nil in mixed company.
-  var quorumProgress: Int64? { isMixed ? nil : leads ? reportedLeaseEnd : quorum?.following.progress }
+  /// A number that keeps changing as long as a quorum answers the leader. Only its changes are meaningful. It is nil in
+  /// mixed company (rule 11), where the node behaves like Redis.
+  var quorumProgress: Int64? {
+    guard !isMixed else { return nil }
+    return leads ? reportedLeaseEnd : quorum?.following.progress
+  }
 
-  /// The only voter of a cluster has an endless lease.
+  /// The end of the lease as heartbeats report it, at most one lease period from now. Without that cap, the value would
+  /// never change for the only voter of a cluster, whose lease is endless.
   private var reportedLeaseEnd: Int64 {
     quorum.map { min($0.leadership.leaseEnd, steadyTime + $0.configuration.leaseMilliseconds) } ?? .min
   }
 
   // MARK: leader
 
+  /// Schedules a heartbeat for each connected member, and appends a beat to the log if one is needed.
   func sendHeartbeats() {
     guard let quorum else { return }
     let members: [Int] = quorum.leadership.members.keys.sorted()
@@ -34,19 +46,20 @@ extension NodeCore {
     for id in members { perform(downstream.scheduleHeartbeat(for: id)) }
   }
 
-  /// The next part of a member's stream, if a heartbeat or a notice is due.
+  /// Returns the lease notice and the heartbeat that are due on the member's connection `id`, or nil if neither is due.
+  /// They belong in the member's stream after the log up to the offset `upTo`.
   func takeHeartbeat(for id: Int) -> (bytes: [UInt8], upTo: Int64)? {
-    let (notice, end): ([UInt8], Int64) = (takeLeaseNotice(for: id), downstream.logEnd)
+    let notice: [UInt8] = takeLeaseNotice(for: id)
+    let end: Int64 = downstream.logEnd
     guard let quorum, downstream.takeHeartbeat(for: id) else { return notice.isEmpty ? nil : (notice, end) }
     let committed: Int64 =
       quorum.plants.has(.tellsStoredOffset) ? quorum.machine?.storedByQuorum ?? -1 : quorum.point.committed
-    return (
-      notice
-        + RESPCommand.encode(
-          "REPLCONF", "TERN-BEAT", "\(end)", "\(steadyTime)", "\(committed)", "\(max(reportedLeaseEnd, -1))"), end
-    )
+    let heartbeat: [UInt8] = RESPCommand.encode(
+      "REPLCONF", "TERN-BEAT", "\(end)", "\(steadyTime)", "\(committed)", "\(max(reportedLeaseEnd, -1))")
+    return (notice + heartbeat, end)
   }
 
+  /// Handles a member's answer to a heartbeat, which may extend this leader's lease.
   func takeHeartbeatAnswer(_ call: Call) throws(CommandError) {
     let id: Int = Int(call.session.id)
     guard let quorum, let member: MemberName = quorum.leadership.members[id] else {
@@ -63,6 +76,7 @@ extension NodeCore {
 
   // MARK: follower
 
+  /// Handles a heartbeat from the leader: records its commit offset, and sends the answer that grants it a lease.
   func answerHeartbeat(_ call: Call) throws(CommandError) {
     guard let quorum else { return }
     stream.hasHeartbeats = true
@@ -74,7 +88,8 @@ extension NodeCore {
     effects.append(.sendPrimary(link: upstream.link, answer + makeLeaseRequest()))
   }
 
-  /// Appends whole commands of the stream to the log, except for heartbeats and messages of a comparison.
+  /// Appends complete commands from the leader's stream to this follower's log. It leaves out heartbeats, lease notices
+  /// and the messages of a data comparison, which are not part of the leader's log either.
   func logWithoutHeartbeats(_ commands: UnsafeRawBufferPointer) {
     var start: Int = 0
     while start < commands.count {
@@ -88,7 +103,8 @@ extension NodeCore {
       }
       start = end
     }
-    // Readers of the log also wait for the commit offset.
+    // Readers of the log are woken even if nothing was appended, because a heartbeat may have advanced the commit
+    // offset that they wait for.
     logGrew()
     applyLeaseNotices()
     noteSynced()

@@ -2,11 +2,16 @@ internal import TernEngine
 package import TernQuorum
 package import TernReplication
 
-/// `tern-durability quorum`: passes events to the `QuorumMachine` and carries out its actions. Times are `steadyTime`.
+/// Connects a node with `tern-durability quorum` to its `QuorumMachine`. This extension passes events to the machine
+/// and carries out the actions that it returns, under the node's lock. The machine's times are `steadyTime`.
+///
+/// A member's *promise* is the highest epoch that it has agreed to, which it stores on disk. A *marker* is the first
+/// log entry of an epoch. A *beat* is a log entry that holds the leader's commit offset.
 extension NodeCore {
   // MARK: start
 
-  /// From the very beginning, this node serves nothing until it is elected or follows a leader.
+  /// Sets up a member while the node is being created. The member starts idle, so it serves nothing until it is elected
+  /// or follows a leader.
   func beginQuorum() {
     guard let quorum else { return }
     quorum.relay = Relay(self)
@@ -19,27 +24,28 @@ extension NodeCore {
     enter(.idle)
   }
 
-  /// Call this when the data are loaded. `stored` comes from `QuorumState.decode`, or is nil without a file: the node
-  /// has no past.
+  /// Starts the quorum machine. Call this once the node's data are loaded.
   ///
-  /// - Parameter name: the member's id from that file, with discovery
+  /// - Parameters:
+  ///   - stored: The promise from `QuorumState.decode`, or nil if there is no state file, as on a new node.
+  ///   - name: The member id from the state file, if the node uses discovery.
   package func startQuorum(_ stored: QuorumPromise?, as name: MemberName? = nil, now: Int64) {
     setTime(now)
     guard let quorum, quorum.machine == nil else { return }
     engine.effects.commit()
     let stored: QuorumPromise? = quorum.reconcile(
       stored, as: name, formerMembers: configuration.discovers ? configuration.ternMembers.names : [])
-    if let text = quorum.loaded.replid, let id = ReplicationID(Array(text.utf8)), history.replid != id,
-      quorum.loaded.isPositionKnown
-    {
-      history = ReplicationHistory(replid: id)
+    let markerID: ReplicationID? = quorum.loaded.replid.flatMap { ReplicationID(Array($0.utf8)) }
+    if let markerID, quorum.loaded.isPositionKnown {
+      if history.replid != markerID { history = ReplicationHistory(replid: markerID) }
     }
     startLogging()
     if !downstream.backlogIsActive { downstream.activateBacklog(now: steadyTime) }
     users?.endReplay(isComplete: true)
     users?.logWasReplaced()
     if configuration.discovers, !quorum.loaded.isRestored {
-      quorum.ancestry.hasOutsideData = quorum.loaded.epoch == 0 && quorum.ancestry.lineage == nil && quorum.keyCount > 0
+      let belongsToNoEpoch: Bool = quorum.loaded.epoch == 0 && quorum.ancestry.lineage == nil
+      quorum.ancestry.hasOutsideData = belongsToNoEpoch && quorum.keyCount > 0
     }
     if quorum.ancestry.hasOutsideData {
       let snapshot: Snapshot = engine.takeSnapshot()
@@ -60,7 +66,8 @@ extension NodeCore {
     afterEvent()
   }
 
-  /// The outcome of `storeQuorumState`.
+  /// Reports that the driver has carried out the effect `storeQuorumState`. `failure` is nil if the promise is now on
+  /// disk.
   package func quorumStateStored(failure: String?, now: Int64) {
     setTime(now)
     guard let quorum, let stored = quorum.requests.persisting.take() else { return }
@@ -75,8 +82,9 @@ extension NodeCore {
     afterEvent()
   }
 
-  /// The process is about to exit, and the files are synced. Returns the state that makes the next start trusted; nil
-  /// if it cannot be.
+  /// Returns the contents of a state file that records a clean shutdown, so that elections trust this member after its
+  /// next start (rule 6). Returns nil if the member cannot vouch for its data. Call this just before the process exits,
+  /// after the files are synced.
   package func quorumEnd(now: Int64) -> [UInt8]? {
     setTime(now)
     guard let quorum else { return nil }
@@ -85,7 +93,7 @@ extension NodeCore {
     return QuorumState.encode(promise, member: quorum.configuration.own)
   }
 
-  /// After this call the log no longer grows.
+  /// Stops leading or following because the node is shutting down. After this call, the log no longer grows.
   package func resignFromQuorum() {
     if leads { holdNewOutput() }
     stepQuorum { $0.resign("the node is ending") }
@@ -93,18 +101,20 @@ extension NodeCore {
     coordination?.hasResigned = true
     coordination?.handedOver?("UNCERTAIN the node is ending; the handover may or may not succeed")
     coordination?.handedOver = nil
-    // Data that a new primary sends now would not be in the last save.
+    // The node must not go on to follow a new primary, because the data that it would receive would be missing from the
+    // final save.
     if case .follower = role { becomeIdle() }
     afterEvent()
   }
 
   // MARK: performing actions
 
-  /// Passes an event to the machine and carries out its actions.
-  func stepQuorum(_ ask: (inout QuorumMachine) -> [QuorumAction]) {
-    // Taken out during the call, so that the machine is not copied.
+  /// Passes an event to the quorum machine by calling `event` on it, and carries out the actions that the machine
+  /// returns.
+  func stepQuorum(_ event: (inout QuorumMachine) -> [QuorumAction]) {
+    // The machine is moved out of `quorum` for the duration of the call, so that Swift does not copy it.
     guard let quorum, var machine = quorum.machine.take() else { return }
-    let actions = machine.step(ask)
+    let actions: [QuorumAction] = machine.step(event)
     quorum.machine = consume machine
     for action in actions { perform(action) }
     let leaseEnd: Int64 = quorum.leadership.leaseEnd
@@ -129,7 +139,8 @@ extension NodeCore {
     case .standDown(let reason):
       log(.warning, "This member neither leads nor follows now: \(reason)")
       quorum.noteUnacknowledged(holding.unansweredCount, atEnd: reason)
-      // Reads from its time as a follower come first on their connections.
+      // Reads that are still held from this node's time as a follower precede the leader's held replies on their
+      // connections. They must fail first, to keep the replies in order.
       if leads { relay?.follower.failReads() }
       holding.failAll("UNCERTAIN this node is no longer the leader (\(reason)); the write may or may not survive")
       becomeIdle()
@@ -144,8 +155,8 @@ extension NodeCore {
     case .answer(let request, let partial):
       let answer: FenceAnswer = quorum.completed(partial)
       switch quorum.requests.close(request) {
-      case .coordinator(let epoch): tellCoordinator(epoch, answer)
-      case .recovery(let completion): leadAlone(answer, completion)
+      case .coordinator(let epoch): endCoordinatorFence(epoch: epoch, answer: answer)
+      case .recovery(let completion): leadAlone(answer, completion: completion)
       case .session(let id): quorum.answer(session: id) { $0.value(answer.reply) }
       case .handshake, nil: break
       }
@@ -156,7 +167,7 @@ extension NodeCore {
       if isMixed || quorum.historyEpoch == 0 { upstream.forgetResumePoint() }
       leaveMixedCompany()
       quorum.refusals.clear()
-      quorum.following.lastAcknowledgement = (-1, .min)
+      quorum.following.lastAcknowledgement = (offset: -1, at: .min)
       rejoin(on: link)
       updateGates()
     case .refuse(let request, let text):
@@ -166,27 +177,29 @@ extension NodeCore {
       case .recovery(let completion): completion(text)
       case let asker:
         log(.notice, "Refused: \(text)")
-        if case .coordinator(let epoch) = asker { tellCoordinator(epoch, nil) }
+        if case .coordinator(let epoch) = asker { endCoordinatorFence(epoch: epoch, answer: nil) }
         if case .session(let id) = asker { quorum.answer(session: id) { $0.error(text) } }
       }
     }
   }
 
-  private func tellCoordinator(_ epoch: UInt64, _ answer: FenceAnswer?) {
+  /// Tells the coordinator the result of its request for `epoch`. `answer` is nil if the machine has refused.
+  private func endCoordinatorFence(epoch: UInt64, answer: FenceAnswer?) {
     coordination?.coordinator.fenceEnded(epoch: epoch, answer)
     coordination?.nextStep = .min
   }
 
   // MARK: the log
 
-  /// A PUBLISH, so that a real Redis counts the same bytes.
+  /// Appends an internal message to the log. It takes the form of a PUBLISH command, so that a real Redis replica
+  /// accepts it and counts the same bytes in its replication offset.
   func appendMessage(_ text: String, on channel: String) {
     engine.log.append(RESPCommand.encode("PUBLISH", channel, text))
     logGrew()
   }
 
   func appendMarker(_ epoch: UInt64) {
-    if let quorum { appendMessage(quorum.marker(epoch, history.replid), on: QuorumNode.epochChannel) }
+    if let quorum { appendMessage(quorum.marker(epoch, replid: history.replid), on: QuorumNode.epochChannel) }
   }
 
   func quorumLogGrew() {
@@ -194,7 +207,8 @@ extension NodeCore {
     stepQuorum { $0.logAdvanced(to: engine.log.endOffset, now: steadyTime) }
   }
 
-  /// A message with the leader's commit offset. Its acknowledgement proves that a member still follows.
+  /// Appends a beat to the log if this node leads. A member that acknowledges the beat proves that it still follows
+  /// this leader.
   func appendBeat() {
     guard let quorum, leads else { return }
     engine.effects.commit()
@@ -203,8 +217,10 @@ extension NodeCore {
     logGrew()
   }
 
-  /// A read was executed without a lease and waits for a later entry to be committed. One beat per millisecond is
-  /// enough for all reads.
+  /// Appends a beat as a *barrier* for a read that ran while the leader had no lease. The read's reply waits until the
+  /// barrier is committed, which proves that this node was still the leader.
+  ///
+  /// One barrier per millisecond is enough for all reads, so a further request in the same millisecond is postponed.
   func askForBarrier(_ clock: Int64) {
     guard let quorum else { return }
     guard clock > quorum.leadership.barrierAt else {
@@ -215,28 +231,33 @@ extension NodeCore {
     appendBeat()
   }
 
-  /// A full sync or a cut has replaced the data.
-  func quorumDataReplaced(_ historyEpoch: UInt64, _ membership: QuorumMembership?) {
+  /// Resets the quorum's state after a full sync or a cut of the log has replaced the data. The arguments are the epoch
+  /// and the list of members that belong to the new data.
+  func quorumDataReplaced(historyEpoch: UInt64, membership: QuorumMembership?) {
     guard let quorum else { return }
     relay?.dataReplaced(hasFollowed: quorum.historyEpoch > 0 && !isMixed)
     quorum.markers = EpochMarkers()
     users?.logWasReplaced()
-    let epoch = isMixed ? 0 : historyEpoch
+    let epoch: UInt64 = isMixed ? 0 : historyEpoch
     stepQuorum {
       $0.dataReplaced(.init(historyEpoch: epoch, offset: engine.log.endOffset), membership: membership)
       return []
     }
   }
 
-  /// Reports the synced offset of the append-only file, if it has the current data.
+  /// Tells the quorum machine how far the append-only file is synced to disk. Does nothing if that file does not hold
+  /// the current data.
   func noteSynced() {
-    guard quorum != nil, configuration.appendonly, aof.isOn, aof.files != .outdated, data.files == .matching else {
-      return
-    }
+    guard quorum != nil, aofHoldsCurrentData else { return }
     stepQuorum { $0.logSynced(to: aof.syncedOffset) }
   }
 
-  /// Without an append-only file, a restart loads this RDB file.
+  private var aofHoldsCurrentData: Bool {
+    configuration.appendonly && aof.isOn && aof.files != .outdated && data.files == .matching
+  }
+
+  /// Tells the quorum machine that the data are on disk up to the offset of a finished save. This applies only without
+  /// an append-only file, because only then does a restart load the RDB file.
   func quorumSaved(_ job: RDBJob) {
     guard !configuration.appendonly, job.replicationID == "\(history.replid)" else { return }
     stepQuorum { $0.logSynced(to: job.snapshot.logOffset) }
@@ -244,9 +265,10 @@ extension NodeCore {
 
   // MARK: time
 
+  /// Runs the quorum's timers, and fails the held replies that have waited longer than the timeout.
   func advanceQuorum() {
     guard let quorum, quorum.machine != nil else { return }
-    let clock = steadyTime
+    let clock: Int64 = steadyTime
     quorum.busyTime.tick(now: clock)
     stepQuorum { $0.tick(now: clock) }
     if quorum.leadership.needsBarrier { askForBarrier(clock) }

@@ -2,32 +2,47 @@ internal import TernEngine
 package import TernQuorum
 internal import TernReplication
 
-/// Communication between members of a quorum: handshake, acknowledgements and markers, which are also stored in files.
+/// Handles what the members of a quorum say to each other: the handshake, acknowledgements, election commands, and the
+/// internal log entries that are also read back from files. It also carries out `TERN DISCARD` and `TERN RECOVER`.
+/// Everything here runs under the node's lock.
+///
+/// A member's *promise* is the highest epoch that it has agreed to, which it stores on disk. A *fence* is the request
+/// to promise a new epoch. A *marker* is the first log entry of an epoch. A member is in *mixed company* if its group
+/// includes a server without epochs, such as a real Redis, and then behaves like Redis (rule 11).
 extension NodeCore {
   // MARK: follower
 
-  func welcomed(_ link: Int, _ epoch: UInt64, _ leaderEnd: Int64, _ lease: Int64, isLearner: Bool, _ lineage: Lineage?)
-  {
+  /// Handles a leader's acceptance of this member's handshake. The member follows unless that would destroy
+  /// acknowledged writes, or the leader's epoch is lower than the member's promise.
+  func welcomed(
+    on link: Int, epoch: UInt64, leaderEnd: Int64, leaseMilliseconds: Int64, isLearner: Bool, lineage: Lineage?
+  ) {
     guard let quorum else { return }
-    // The machine refuses a deposed leader.
-    if epoch >= quorum.machine?.promise.epoch ?? 0, let objection = quorum.objection(toLeaderWith: lineage) {
+    // A deposed leader must not raise the alarm, so its lineage is not examined. The machine refuses that leader below.
+    let isDeposed: Bool = epoch < (quorum.machine?.promise.epoch ?? 0)
+    if !isDeposed, let objection = quorum.objection(toLeaderWith: lineage) {
       quorum.refusals.latest = objection
       updateGates()
       return perform(upstream.turnedAway(link: link, reason: objection, now: steadyTime))
     }
     let budget: MemoryBudget = memoryBudget
     quorum.following.pressure.linkBegan(budget, logEnd: engine.log.endOffset, leaderEnd: leaderEnd)
-    let request = quorum.requests.open(for: .handshake(link: link))
+    let request: QuorumRequest = quorum.requests.open(for: .handshake(link: link))
     stepQuorum {
-      $0.welcomed(epoch: epoch, leaderEnd: leaderEnd, leaseMilliseconds: lease, isLearner: isLearner, request: request)
+      $0.welcomed(
+        epoch: epoch, leaderEnd: leaderEnd, leaseMilliseconds: leaseMilliseconds, isLearner: isLearner, request: request
+      )
     }
   }
 
-  func metStranger(_ link: Int, _ reply: String) {
+  /// Handles a primary whose `reply` to the handshake shows that it does not support epochs. The member follows it in
+  /// mixed company, unless the member expected an elected leader or has its data only in its files.
+  func metStranger(on link: Int, reply: String) {
     guard let quorum else { return }
-    let name = upstream.primary.map { "\($0.host):\($0.port)" } ?? "the primary"
+    let name: String = upstream.primary.map { "\($0.host):\($0.port)" } ?? "the primary"
     if case .follower(isElected: true) = role {
-      // An elected leader supports epochs. Any other server at this address would replace our data.
+      // An elected leader always supports epochs, so another server must have taken over its address. Following that
+      // server would replace this member's data.
       quorum.refusals.latest = "\(name) should lead but does not support epochs (\(reply)): it is not followed"
       return perform(upstream.turnedAway(link: link, reason: quorum.refusals.latest ?? "", now: steadyTime))
     }
@@ -39,33 +54,40 @@ extension NodeCore {
     perform(upstream.admitted(link: link, now: steadyTime))
   }
 
-  /// More of the log is on disk.
+  /// Sends an acknowledgement to the leader at once, if this node follows an epoch. Called when more of the log has
+  /// reached the disk, and for the first acknowledgement on a new link.
   func acknowledgeFile() {
-    guard inPlace(&upstream, { $0.isConnected }), !isMixed, case .following? = quorum?.machine?.role else { return }
+    let hasLinkToLeader: Bool = inPlace(&upstream, { $0.isConnected }) && !isMixed
+    guard hasLinkToLeader, case .following? = quorum?.machine?.role else { return }
     perform(upstream.acknowledgeNow(now: steadyTime))
   }
 
   // MARK: leader
 
-  /// `REPLCONF ACK` was taken.
+  /// Passes the offset that the replica `id` has just acknowledged with `REPLCONF ACK` to the quorum machine. Replicas
+  /// that are not members, or are not online yet, are ignored.
   func noteAcknowledgement(_ id: Int) {
-    guard let name = quorum?.memberName(id), let replica = inPlace(&downstream, { $0.replica(id) }), replica.isOnline
-    else { return }
-    let offset = replica.acknowledged
+    guard let name: MemberName = quorum?.memberName(id) else { return }
+    guard let replica = inPlace(&downstream, { $0.replica(id) }), replica.isOnline else { return }
+    let offset: Int64 = replica.acknowledged
     quorum?.machine?.note(received: offset, on: id)
     stepQuorum { $0.acknowledged(name, offset, now: steadyTime) }
   }
 
   // MARK: commands, after their batch
 
+  /// Executes the quorum commands that were queued during a batch of client commands, and then lets the coordinator and
+  /// the relay act. Called at the end of each event.
   func handleQuorumRequests() {
-    guard let quorum, !quorum.requests.isExecuting, relay?.isSettling != true else { return }
+    guard let quorum else { return }
+    let isNestedCall: Bool = quorum.requests.isExecuting || relay?.isSettling == true
+    guard !isNestedCall else { return }
     quorum.requests.isExecuting = true
     repeat {
       while !quorum.requests.commands.isEmpty {
         let (id, command, isAnswered) = quorum.requests.commands.removeFirst()
         guard let session = engine.sessions[id] else { continue }
-        perform(command, session, isAnswered)
+        perform(command, from: session, isAnswered: isAnswered)
       }
       coordinate()
       settleRelay()
@@ -74,12 +96,12 @@ extension NodeCore {
     reviewReadLease()
   }
 
-  private func perform(_ command: QuorumRequests.Command, _ session: Session, _ isAnswered: Bool) {
+  private func perform(_ command: QuorumRequests.Command, from session: Session, isAnswered: Bool) {
     guard let quorum else { return }
     switch command {
     case .prepare, .fence, .promote, .follow:
-      // The last save has begun. Later changes would be missing in it, and a promise that is not on disk would make the
-      // shutdown unclean.
+      // Election commands are refused once the final save has begun. Later changes would be missing from that save, and
+      // a new promise that had not reached the disk would make the shutdown unclean.
       guard !shutdown.isUnderWay else {
         return engine.unblock(session) { $0.error("ERR this member is shutting down") }
       }
@@ -87,23 +109,25 @@ extension NodeCore {
     }
     switch command {
     case .prepare(let epoch):
-      let request = quorum.requests.open(for: .session(session.id))
+      let request: QuorumRequest = quorum.requests.open(for: .session(session.id))
       stepQuorum { $0.prepare(epoch, request: request) }
     case .fence(let epoch, let released):
-      // A fence ends mixed company.
+      // A fence for a higher epoch ends mixed company, so the member first gives up its role as a Redis primary or
+      // replica.
       if isMixed, epoch > quorum.machine?.promise.epoch ?? 0 {
         stepQuorum { _ in [.standDown(reason: "fenced by a sentinel of Tern's")] }
       }
-      let request = quorum.requests.open(for: .session(session.id))
+      let request: QuorumRequest = quorum.requests.open(for: .session(session.id))
       stepQuorum { $0.fence(epoch, released: released, now: steadyTime, request: request) }
     case .promote(let epoch, let position, let boots):
-      let request = quorum.requests.open(for: .session(session.id))
+      let request: QuorumRequest = quorum.requests.open(for: .session(session.id))
       stepQuorum { $0.promote(epoch, position, boots: boots, isLoading: data.isOnlyInFiles, request: request) }
     case .follow(let epoch, let host, let port):
-      let request = quorum.requests.open(for: .session(session.id))
+      let request: QuorumRequest = quorum.requests.open(for: .session(session.id))
       stepQuorum { $0.follow(epoch, host: host, port: port, request: request) }
     case .memberArrived(let name, let promise, let list):
-      // In mixed company this node behaves like a Redis primary, so others may follow it.
+      // In mixed company this node behaves like a Redis primary. It answers with a plain ERR, as Redis would, so that
+      // the other member may follow it without an epoch.
       if let mixedCompany {
         return engine.unblock(session) { $0.error("ERR no epoch is led here. Mixed company: \(mixedCompany)") }
       }
@@ -125,14 +149,15 @@ extension NodeCore {
         quorum.refusals.latest = "\(name): \(text)"
         engine.unblock(session) { $0.error(text) }
       }
-    case .order(let order): perform(order, answering(session))
+    case .order(let order): perform(order, completion: completion(answering: session))
     case .status: answerStatus(session)
-    case .recover: recover(now: now, answering(session))
+    case .recover: recover(now: now, completion: completion(answering: session))
     case .discard:
       let isDiscarded: Bool = discardOwnData() || discardDifferingData()
-      answering(session)(isDiscarded ? nil : "ERR this member has no alarm about its own data, and nothing to discard")
+      let answer: (String?) -> Void = completion(answering: session)
+      answer(isDiscarded ? nil : "ERR this member has no alarm about its own data, and nothing to discard")
     case .replicaOf(let host, let port):
-      let isSame = upstream.isReplica(of: host, port)
+      let isSame: Bool = upstream.isReplica(of: host, port)
       followWithoutEpoch(host, port, session.address)
       if !isAnswered {
         engine.unblock(session) { $0.simple(isSame ? "OK Already connected to specified master" : "OK") }
@@ -143,10 +168,11 @@ extension NodeCore {
     }
   }
 
-  /// The entry counts from when it is in the log.
+  /// Appends a new list of members to the log. The list takes effect as soon as it is appended, before it is committed
+  /// (rule 9).
   ///
-  /// - Parameter completion: takes an error, or nil when the entry is committed
-  func append(_ membership: QuorumMembership, _ completion: @escaping (String?) -> Void) {
+  /// - Parameter completion: Receives an error, or nil once the entry is committed.
+  func append(_ membership: QuorumMembership, completion: @escaping (String?) -> Void) {
     engine.effects.commit()
     afterCommands()
     engine.log.append(RESPCommand.encode("PUBLISH", QuorumNode.membersChannel, membership.text))
@@ -158,28 +184,44 @@ extension NodeCore {
       """
     )
     holding.wait(for: engine.log.endOffset, since: steadyTime) {
-      if case .uncertain(let text) = $0 { completion(text) } else { completion(nil) }
+      if case .uncertain(let text) = $0 {
+        completion(text)
+      } else {
+        completion(nil)
+      }
     }
     stepQuorum { $0.membershipAppended(membership, end: engine.log.endOffset, now: steadyTime) }
     logGrew()
   }
 
-  /// Answers a waiting session with an error or OK, if it is still open then.
-  private func answering(_ session: Session) -> (String?) -> Void {
+  /// Returns a completion that answers the blocked session with the given error, or with OK for nil. The completion
+  /// does nothing if the session has closed by then.
+  private func completion(answering session: Session) -> (String?) -> Void {
     { [unowned self, id = session.id] failure in
-      quorum?.answer(session: id) { if let failure { $0.error(failure) } else { $0.ok() } }
+      quorum?.answer(session: id) { reply in
+        if let failure {
+          reply.error(failure)
+        } else {
+          reply.ok()
+        }
+      }
     }
   }
 
   // MARK: markers
 
-  /// A PUBLISH on a reserved channel, in the stream or in a file.
-  func noteReserved(_ session: Session, _ channel: UnsafeRawBufferPointer, _ message: UnsafeRawBufferPointer) {
+  /// Handles an internal log entry, which is a PUBLISH on one of Tern's reserved channels. The entry comes either from
+  /// the leader's replication stream or from a file that is being loaded.
+  func noteReserved(_ session: Session, channel: UnsafeRawBufferPointer, message: UnsafeRawBufferPointer) {
     guard let quorum else { return }
     if channel.elementsEqual(QuorumNode.beatChannel.utf8) {
       guard let committed = Decimal.parse(message) else { return }
-      return session.gates.contains(.primaryLink)
-        ? quorum.takeReport(committed: committed) : quorum.point.settle(upTo: committed)
+      if session.gates.contains(.primaryLink) {
+        quorum.takeReport(committed: committed)
+      } else {
+        quorum.point.settle(upTo: committed)
+      }
+      return
     }
     if channel.elementsEqual(Relay.writerChannel.utf8) { return relay?.follower.noteWriter(message) ?? () }
     if channel.elementsEqual(UserChange.channel.utf8) { return users?.noteEntry(message, from: session) ?? () }
@@ -195,17 +237,20 @@ extension NodeCore {
       if session.gates.contains(.loader) {
         quorum.loaded.membership = membership
       } else if !isMixed {
-        // The lease rests on a quorum of the former members. This change is not committed before all holders have it.
+        // This follower's read lease depends on a quorum of the previous members, so the follower returns it. That is
+        // early enough, because the change is not committed until all lease holders have received it (rule 19).
         endReadLease()
         stepQuorum { $0.membershipApplied(membership) }
       }
       return
     }
     guard channel.elementsEqual(QuorumNode.epochChannel.utf8) else { return }
-    let words = String(decoding: message, as: UTF8.self).split(separator: " ").map(String.init)
-    guard words.count >= 2, let epoch = UInt64(words[0]), epoch <= UInt64(Int64.max) else { return }
-    quorum.ancestry.noteMarker(
-      of: epoch, ReplicationID(words[1]), words.count > 2 && !isMixed ? Lineage(words[2]) : nil)
+    // The text of a marker is `<epoch> <replication id>`, optionally followed by the lineage.
+    let words: [String] = String(decoding: message, as: UTF8.self).split(separator: " ").map(String.init)
+    guard words.count >= 2 else { return }
+    guard let epoch = UInt64(words[0]), epoch <= UInt64(Int64.max) else { return }
+    let lineage: Lineage? = words.count > 2 && !isMixed ? Lineage(words[2]) : nil
+    quorum.ancestry.noteMarker(of: epoch, replid: ReplicationID(words[1]), lineage: lineage)
     if session.gates.contains(.loader) {
       quorum.loaded.epoch = epoch
       quorum.loaded.replid = words[1]
@@ -218,32 +263,41 @@ extension NodeCore {
     }
   }
 
-  package func noteQuorumField(_ name: String, _ value: [UInt8]) {
-    if name == UserTable.fieldName { users?.noteStored(value) } else { quorum?.noteField(name, value) }
+  /// Records an auxiliary field of an RDB file that is being loaded, if the field concerns the quorum or its users.
+  package func noteQuorumField(_ name: String, value: [UInt8]) {
+    if name == UserTable.fieldName {
+      users?.noteStored(value)
+    } else {
+      quorum?.noteField(name, value: value)
+    }
   }
 
-  /// The append-only file was loaded. Its base is at `start`, and it ends at `offset`.
+  /// Adopts the replication history that the append-only file records, after that file has been loaded. The file's base
+  /// snapshot corresponds to the log offset `start`, and the file ends at `offset`.
   package func adoptLoggedHistory(epoch: UInt64, id: String, start: Int64, offset: Int64, streamDatabase: Int) {
     aof.rewriting.baseOffset = start
-    guard let quorum, quorum.machine == nil, offset >= 0 else {
+    let isStartingAtKnownOffset: Bool = quorum?.machine == nil && offset >= 0
+    guard let quorum, isStartingAtKnownOffset else {
       return adoptSavedHistory(id: id, offset: offset, streamDatabase: streamDatabase)
     }
     quorum.loaded.isPositionKnown = true
-    // A marker in the file is at least as new as this line.
+    // `epoch` comes from an annotation in the file. A marker in the loaded log is at least as new as that annotation,
+    // so the marker's epoch takes precedence.
     if quorum.loaded.replid == nil { quorum.loaded.epoch = epoch }
     adoptSavedHistory(id: quorum.loaded.replid ?? id, offset: offset, streamDatabase: streamDatabase)
   }
 
   // MARK: lost data
 
-  /// The identity of the cluster that the data are from.
+  /// The id of the cluster that this member's data come from, or nil if they belong to no cluster yet.
   package var clusterID: String? { quorum?.ancestry.lineage?.cluster }
 
-  /// The log was once on disk up to here. If the loaded data end before that, they are from another time or another
-  /// member.
+  /// Records that this member's log on disk once reached `position`. If the loaded data end before that position, the
+  /// files are outdated or come from another member, so this member has lost data.
   package func noteSealed(_ position: QuorumPosition) { quorum?.loaded.sealed = position }
 
-  /// `TERN DISCARD`. Returns false if there is no alarm.
+  /// Carries out `TERN DISCARD`: the member stops protecting its own data, so that its leader's data can replace them.
+  /// Returns false, and does nothing, if the member has raised no alarm.
   func discardOwnData() -> Bool {
     guard let quorum, quorum.alarm != nil else { return false }
     log(.warning, "TERN DISCARD: this member's data will be replaced by its leader's")
@@ -253,12 +307,18 @@ extension NodeCore {
     return true
   }
 
-  /// `TERN RECOVER`: one member continues the cluster alone, after the majority is lost for good.
+  /// Carries out `TERN RECOVER`, by which one member continues the cluster alone after the majority is lost for good.
+  /// The member first fences itself into a much higher epoch (rule 12), and `leadAlone` then completes the recovery.
   ///
-  /// - Parameter completion: takes an error, or nil when this member leads; called under the lock
-  package func recover(now: Int64, _ completion: @escaping (String?) -> Void) {
+  /// - Parameter completion: Receives an error, or nil once this member leads. It is called under the node's lock.
+  package func recover(now: Int64, completion: @escaping (String?) -> Void) {
     setTime(now)
-    do throws(CommandError) { _ = try status.recoveryReport() } catch { return completion(error.line) }
+    do throws(CommandError) {
+      // The report is not needed, but making it throws if a recovery is not allowed.
+      _ = try status.recoveryReport()
+    } catch {
+      return completion(error.line)
+    }
     guard let quorum, let machine = quorum.machine else { return }
     let request: QuorumRequest = quorum.requests.open(for: .recovery(completion))
     let epoch: UInt64 = min(machine.promise.epoch + Lineage.recoveryEpochs, UInt64(Int64.max))
@@ -266,15 +326,17 @@ extension NodeCore {
     afterEvent()
   }
 
-  /// The fence of a recovery is on disk.
-  func leadAlone(_ answer: FenceAnswer, _ completion: @escaping (String?) -> Void) {
+  /// Completes a recovery once its new promise is on disk: promotes this member, and makes it the cluster's only
+  /// member.
+  func leadAlone(_ answer: FenceAnswer, completion: @escaping (String?) -> Void) {
     guard let quorum, let epoch = quorum.machine?.promise.epoch else { return }
-    // A stand-by may be all that is left.
+    // The only surviving node may be a stand-by, which is not a voter. It must become a voter before it can be
+    // promoted.
     if quorum.machine?.isMember == false { quorum.machine?.joinForRecovery() }
     stepQuorum { $0.promote(epoch, answer.position, boots: answer.boots, isLoading: data.isOnlyInFiles, request: 0) }
     guard leads else { return completion("ERR this member could not be promoted; try again") }
     log(.warning, "TERN RECOVER: this member continues the cluster alone. Writes that only the others had are lost.")
     let version: QuorumMembership.Version = .init(epoch: epoch, number: answer.membership.version.number + 1)
-    append(QuorumMembership(version: version, names: [quorum.configuration.own], copies: 1), completion)
+    append(QuorumMembership(version: version, names: [quorum.configuration.own], copies: 1), completion: completion)
   }
 }

@@ -2,37 +2,46 @@ internal import TernEngine
 import TernQuorum
 internal import TernReplication
 
-/// The work of a member that needs no other part of its node.
+/// The operations of a member that need only its own state and the engine, and no other part of the node. They run
+/// under the node's lock. The head of `QuorumNode` defines the terms *promise*, *marker* and *beat*.
 extension QuorumNode {
-  static let epochChannel = "__tern:epoch"
-  static let beatChannel = "__tern:beat"
-  static let membersChannel = "__tern:members"
+  /// The reserved channel on which a marker is published in the log.
+  static let epochChannel: String = "__tern:epoch"
+  /// The reserved channel on which a beat is published in the log.
+  static let beatChannel: String = "__tern:beat"
+  /// The reserved channel on which a new list of members is published in the log.
+  static let membersChannel: String = "__tern:members"
 
   // MARK: start
 
-  /// Returns the stored promise as far as the loaded data support it.
+  /// Compares the promise that was read from disk with the loaded data, and returns the promise to start with. The
+  /// result claims no more than the data support, and is nil if the stored promise is missing or outdated.
   ///
-  /// - Parameter formerMembers: the configured list of a node that has changed to discovery
+  /// - Parameters:
+  ///   - name: The member id that was stored with the promise, if the node uses discovery.
+  ///   - formerMembers: The configured list of members, if the node has switched from such a list to discovery.
   func reconcile(_ stored: QuorumPromise?, as name: MemberName?, formerMembers: [MemberName]) -> QuorumPromise? {
     var stored = stored
     if let name { configuration.own = name }
-    // The former list counts until the log has the members.
+    // After a switch to discovery, the configured list remains valid until the log records a list of members.
     if stored?.roster == nil, formerMembers.contains(configuration.own) {
       stored?.roster = QuorumMembership(names: formerMembers, copies: 0)
     }
-    // A promise is stored before any data of its epoch, so this file is from another time.
-    if stored?.epoch ?? .max < loaded.epoch { stored = nil }
+    // A member stores its promise before it accepts any data of that epoch. So a promise that is lower than the epoch
+    // of the data comes from an outdated file, and is ignored.
+    if (stored?.epoch ?? .max) < loaded.epoch { stored = nil }
     if let sealed = loaded.sealed, sealed > QuorumPosition(historyEpoch: loaded.epoch, offset: engine.log.endOffset) {
       log(
         .warning,
         "This member has lost data: its log once reached offset \(sealed.offset) of epoch \(sealed.historyEpoch).")
       stored?.owe(sealed)
     }
-    // Files without an offset may be from another time.
+    // Data files that do not state their end offset may be outdated, so they may lack acknowledged writes.
     if !loaded.isPositionKnown { stored?.distrustFiles() }
     return stored
   }
 
+  /// Creates the `QuorumMachine` from the stored promise and the loaded data, and logs the state in which it starts.
   func start(_ stored: QuorumPromise?, replid: ReplicationID) {
     let machine = QuorumMachine(
       configuration: configuration, stored: stored, replid: replid,
@@ -40,9 +49,9 @@ extension QuorumNode {
       plants: plants)
     self.machine = machine
     point.adopt(settled: loaded.point.settled)
-    let doubt: String =
+    let distrustReason: String =
       stored == nil ? "this node is new" : "this node has not caught up yet, or may have lost acknowledged writes"
-    let trust: String = machine.isTrusted ? "trusted" : "not trusted: \(doubt)"
+    let trust: String = machine.isTrusted ? "trusted" : "not trusted: \(distrustReason)"
     let members: QuorumMembership = machine.membership
     let group: String =
       members.names.isEmpty ? "" : " of \(members.names.count) (a write needs \(members.copies) of them)"
@@ -52,8 +61,9 @@ extension QuorumNode {
         + "\(machine.historyEpoch), offset \(machine.logEnd), \(trust). It waits for an election.")
   }
 
-  /// An auxiliary field of an RDB file that is being loaded.
-  func noteField(_ name: String, _ value: [UInt8]) {
+  /// Records an auxiliary field of an RDB file that is being loaded. Once the machine has started, only the list of
+  /// members is still taken from such a file.
+  func noteField(_ name: String, value: [UInt8]) {
     guard machine == nil || name == "tern-members" else { return }
     let text: String = String(decoding: value, as: UTF8.self)
     switch name {
@@ -66,50 +76,57 @@ extension QuorumNode {
 
   // MARK: leader
 
-  /// Begins an epoch, and returns its marker. The id is needed when the log is loaded from a file.
-  func marker(_ epoch: UInt64, _ replid: ReplicationID) -> String {
+  /// Records the start of `epoch` in the ancestry, and returns the text of the epoch's marker. The marker includes the
+  /// replication id, so that a node can recover the id when it loads the log from a file.
+  func marker(_ epoch: UInt64, replid: ReplicationID) -> String {
     invariant(epoch == 0 || epoch > historyEpoch, "the epochs of the markers in a log increase")
     markers.note(epochBefore: historyEpoch)
     let data: QuorumPosition = QuorumPosition(historyEpoch: historyEpoch, offset: engine.log.endOffset)
     var random: SplitMix64 = SplitMix64(seed: engine.random.next())
-    // A cluster begins with its second member: empty ones that join a single node have lost nothing.
+    // A node that is the only configured member creates no lineage: the cluster begins with its second member.
+    // Otherwise the empty members that join it would be suspected of having lost the cluster's data (rule 12).
     let isAlone: Bool = machine.map { $0.membership.names.count == 1 && $0.membership.version == .configured } ?? false
     let lineage: Lineage? =
       epoch == 0 || isAlone
       ? nil
       : Lineage(
         continuing: ancestry.lineage, epoch: epoch, data: data, random: "\(ReplicationID.random(using: &random))")
-    ancestry.noteMarker(of: epoch, replid, lineage)
+    ancestry.noteMarker(of: epoch, replid: replid, lineage: lineage)
     ancestry.alarm = nil
     return "\(epoch) \(replid)" + (lineage.map { " " + $0.text } ?? "")
   }
 
+  /// Appends a beat with the current commit offset to the log.
   func appendBeat() {
-    let start = engine.log.endOffset
+    let start: Int64 = engine.log.endOffset
     invariant(machine?.logEnd == start, "the machine knows the end of its leader's log")
     engine.log.append(RESPCommand.encode("PUBLISH", Self.beatChannel, "\(point.takeBeat())"))
-    leadership.beats =
-      (leadership.beats.upperBound == start ? leadership.beats.lowerBound : start)..<engine.log.endOffset
+    let followsBeat: Bool = leadership.beats.upperBound == start
+    let firstBeatStart: Int64 = followsBeat ? leadership.beats.lowerBound : start
+    leadership.beats = firstBeatStart..<engine.log.endOffset
     leadership.needsBarrier = false
   }
 
+  /// Copies the end of this leader's lease from the machine. A leader has no lease until its marker is committed.
   func refreshLease() {
     guard machine?.inPlace({ $0.isLeading }) == true else { return }
-    // Each read compares the time with the end of the lease.
+    // The end of the lease is cached because every read compares the current time with it.
     leadership.leaseEnd = machine?.inPlace { $0.committed == nil ? nil : $0.leaseEnd() } ?? .min
   }
 
+  /// Returns the name of the member that follows on the connection `id`, or nil if that replica is not a member.
   func memberName(_ id: Int) -> MemberName? {
     if let name = leadership.members[id] { return name }
     guard plants.has(.countsObservers) else { return nil }
     return machine?.membership.names.last { $0 != configuration.own }
   }
 
-  /// A connection has become a replica.
-  func noteReplica(_ id: Int, _ replica: DownstreamMachine.Replica) {
-    guard leadership.members[id] == nil,
-      refusals.notedReplicas.insert(replica.shownAddress).inserted, refusals.notedReplicas.count < 64
-    else { return }
+  /// Called when the connection `id` becomes a replica of this leader. If the replica is not a member, this logs a
+  /// warning, once for each address and for fewer than 64 addresses in all.
+  func noteReplica(_ id: Int, replica: DownstreamMachine.Replica) {
+    guard leadership.members[id] == nil else { return }
+    let isNewAddress: Bool = refusals.notedReplicas.insert(replica.shownAddress).inserted
+    guard isNewAddress, refusals.notedReplicas.count < 64 else { return }
     log(
       .warning,
       """
@@ -119,38 +136,45 @@ extension QuorumNode {
     )
   }
 
-  /// How long a client waits for the quorum or the leader. The time in which a member was busy does not count.
+  /// Returns how many milliseconds a client may wait for the quorum or for the leader. This is the configured timeout,
+  /// extended by the recent time in which a member was busy.
   func timeout(at clock: Int64) -> Int64 { busyTime.stretch(configuration.timeoutMilliseconds, now: clock) }
 
-  /// Called at each tick of a leader or a connected follower. Returns whether a large write is on its way to the
-  /// quorum.
+  /// Returns whether a large write is on its way to the quorum, and extends the timeouts if so. Called at each tick on
+  /// a leader or a connected follower.
   ///
-  /// - Parameter arriving: the size of the incomplete command or transaction in the stream
+  /// - Parameter arriving: The size in bytes of the command or transaction that is still arriving from the leader.
   func noteBacklog(arriving: Int) -> Bool {
-    let logged: Int64 = point.settled < 0 ? 0 : engine.log.endOffset - point.settled
-    return busyTime.note(uncommittedBytes: logged + Int64(arriving), now: steadyTime)
+    let uncommittedInLog: Int64 = point.settled < 0 ? 0 : engine.log.endOffset - point.settled
+    return busyTime.note(uncommittedBytes: uncommittedInLog + Int64(arriving), now: steadyTime)
   }
 
-  /// How long after the end of the lease the program's writes are still accepted.
+  /// Returns for how many milliseconds after the end of its lease a leader still accepts the embedding program's
+  /// writes. Recent time in which a member was busy extends this period.
   func grace(at clock: Int64) -> Int64 { busyTime.stretch(configuration.graceMilliseconds, now: clock) }
 
-  /// By the steady clock.
+  /// Returns the time on the steady clock at which the quorum next needs `NodeCore.advanceQuorum`, or nil if no timer
+  /// is running.
+  ///
+  /// - Parameter oldestHeld: The time since which the oldest held reply has been waiting, if any reply is held.
   func nextDeadline(oldestHeld: Int64?, leads: Bool) -> Int64? {
     guard hasStarted else { return nil }
     var next: Int64? = machine?.inPlace { $0.nextDeadline }
-    let clock = steadyTime
+    let clock: Int64 = steadyTime
     if let oldest = oldestHeld, leads { next = min(next ?? .max, oldest + timeout(at: clock)) }
     if let time: Int64 = readLease.reportTime { next = min(next ?? .max, time) }
     if leadership.needsBarrier { next = min(next ?? .max, clock + 1) }
-    // The gate for the program's writes shuts then.
-    let leaseEnd = leadership.leaseEnd
-    if leads, leaseEnd != .max, !engine.gates.contains(.noLease) {
+    // When the lease and its grace period have ended, the node must wake up to start refusing the program's writes.
+    let leaseEnd: Int64 = leadership.leaseEnd
+    let hasFiniteLease: Bool = leads && leaseEnd != .max
+    if hasFiniteLease, !engine.gates.contains(.noLease) {
       next = min(next ?? .max, max(leaseEnd + grace(at: clock), clock))
     }
     return next
   }
 
-  /// This node stops leading. Clients that wait for an acknowledgement will get an error.
+  /// Records and logs that this node has stopped leading while `count` replies were still waiting for the quorum. The
+  /// clients of those replies will get an error.
   func noteUnacknowledged(_ count: Int, atEnd reason: String) {
     guard count > 0 else { return }
     let text =
@@ -163,6 +187,8 @@ extension QuorumNode {
     log(.warning, text)
   }
 
+  /// Records that `count` held replies have timed out while waiting for the quorum. Logs a warning at most once a
+  /// minute.
   func noteUnacknowledged(_ count: Int) {
     guard count > 0, let machine else { return }
     let text =
@@ -180,46 +206,56 @@ extension QuorumNode {
 
   // MARK: follower
 
-  /// The stream has named the leader's commit offset.
+  /// Records the commit offset that the leader has reported in a beat or a heartbeat. Only a heartbeat also reports
+  /// `leaseEnd`.
   func takeReport(committed: Int64, leaseEnd: Int64? = nil) {
     following.note(committed: committed, after: point.committed, leaseEnd: leaseEnd)
     point.takeReport(committed)
   }
 
+  /// Sends the handshake command that tells the primary this member's name and promise.
   func introduce(on link: Int) {
     guard let machine else { return }
-    var words = ["REPLCONF", "tern-member", configuration.own, "promise", "\(machine.promise.epoch)"]
-    // A configured list may differ between members, so the leader must compare it with its own.
-    let membership = machine.membership
+    var words: [String] = ["REPLCONF", "tern-member", configuration.own, "promise", "\(machine.promise.epoch)"]
+    // A list of members that comes from the configuration may differ between nodes, so it is sent along for the leader
+    // to compare with its own list.
+    let membership: QuorumMembership = machine.membership
     if membership.version == .configured, !membership.names.isEmpty {
       words += ["list", "\(membership.copies)", membership.names.joined(separator: ",")]
     }
-    sendToPrimary(link, words)
+    sendToPrimary(words, on: link)
   }
 
-  /// Acknowledges to the primary what this node guarantees, which also grants a lease.
+  /// Sends `REPLCONF ACK` with the log offset that this member can vouch for. The acknowledgement also grants the
+  /// leader a lease.
+  ///
+  /// - Parameters:
+  ///   - applied: The offset up to which this node has applied the primary's stream.
+  ///   - synced: The offset up to which the append-only file is synced to disk, if there is such a file.
+  ///   - isMixed: Whether the node is in mixed company (rule 11), where it acknowledges `applied` as Redis does.
   func acknowledge(_ applied: Int64, synced: Int64?, on link: Int, isMixed: Bool) {
     guard hasStarted else { return }
-    guard !isMixed else { return sendToPrimary(link, "REPLCONF", "ACK", "\(applied)") }
-    let clock = steadyTime
-    guard let vouched = machine?.acknowledgement(now: clock) else { return }
-    let offset = min(vouched, applied)
+    guard !isMixed else { return sendToPrimary(["REPLCONF", "ACK", "\(applied)"], on: link) }
+    let clock: Int64 = steadyTime
+    guard let vouched: Int64 = machine?.acknowledgement(now: clock) else { return }
+    let offset: Int64 = min(vouched, applied)
     invariant(offset <= engine.log.endOffset, "a follower acknowledges only what is in its log")
-    // Until the disk has finished, applying more data changes nothing.
-    let last = following.lastAcknowledgement
-    if configuration.acknowledgesDisk, offset == last.offset, clock - last.at < 300 { return }
-    following.lastAcknowledgement = (offset, clock)
-    // For WAITAOF. Most acknowledgements have no news about the disk.
+    // If acknowledgements mean "on disk", the offset stays the same until the next sync, however much is applied. An
+    // unchanged offset is repeated at most every 300 ms.
+    let last: (offset: Int64, at: Int64) = following.lastAcknowledgement
+    let awaitsDisk: Bool = configuration.acknowledgesDisk && offset == last.offset
+    if awaitsDisk, clock - last.at < 300 { return }
+    following.lastAcknowledgement = (offset: offset, at: clock)
+    // The primary needs the synced offset (FACK) for WAITAOF. It is sent only if it has changed, which it has not for
+    // most acknowledgements.
     guard let onDisk: Int64 = synced.map({ min($0, offset) }), (link, onDisk) != following.lastSynced else {
-      return sendToPrimary(link, "REPLCONF", "ACK", "\(offset)")
+      return sendToPrimary(["REPLCONF", "ACK", "\(offset)"], on: link)
     }
-    following.lastSynced = (link, onDisk)
-    sendToPrimary(link, "REPLCONF", "ACK", "\(offset)", "FACK", "\(onDisk)")
+    following.lastSynced = (link: link, offset: onDisk)
+    sendToPrimary(["REPLCONF", "ACK", "\(offset)", "FACK", "\(onDisk)"], on: link)
   }
 
-  private func sendToPrimary(_ link: Int, _ words: String...) { sendToPrimary(link, words) }
-
-  private func sendToPrimary(_ link: Int, _ words: [String]) {
+  private func sendToPrimary(_ words: [String], on link: Int) {
     effects.append(.sendPrimary(link: link, RESPCommand.encode(words: words)))
   }
 
@@ -228,7 +264,7 @@ extension QuorumNode {
     "\(absence). If instances are missing, start them or correct their addresses. TERN DOCTOR says more"
   }
 
-  /// The reply of a node that does not lead.
+  /// Updates the NOLEADER error with which this node refuses commands while it does not lead.
   ///
   /// - Parameter absence: The reason that the cluster has no leader, or nil if it has one or the reason is unknown.
   func updateNotLeaderText(leader: ServerAddress?, absence: String?) {
@@ -239,37 +275,43 @@ extension QuorumNode {
         "NOLEADER this member has raised an alarm, and does not follow the leader. See tern_alarm in INFO"
       return
     }
-    let epoch = leader == nil ? 0 : machine?.epoch ?? 0
-    // Everything that the leader sends can change it.
-    if let named = following.namedLeader, named.leader == leader, named.epoch == epoch, named.absence == absence {
-      return
+    let epoch: UInt64 = leader == nil ? 0 : machine?.epoch ?? 0
+    // This method may run after any input from the leader, so it rebuilds the text only if the facts have changed.
+    if let named = following.namedLeader {
+      let isUnchanged: Bool = named.leader == leader && named.epoch == epoch && named.absence == absence
+      if isUnchanged { return }
     }
-    following.namedLeader = (leader, epoch, absence)
+    following.namedLeader = (leader: leader, epoch: epoch, absence: absence)
     engine.settings.leaderAbsence = absence.map { "this member has no leader: \(Self.addingRemedy(to: $0))" }
     if let explanation: String = engine.settings.leaderAbsence {
       engine.settings.notLeaderText = "NOLEADER \(explanation)"
       return
     }
-    let place = leader.map { "it follows \($0.host):\($0.port) in epoch \(epoch)" } ?? "it waits for an election"
+    let situation: String =
+      leader.map { "it follows \($0.host):\($0.port) in epoch \(epoch)" } ?? "it waits for an election"
     engine.settings.notLeaderText =
-      "NOLEADER this member is not the leader (\(place)), and a failover may revert its data. "
+      "NOLEADER this member is not the leader (\(situation)), and a failover may revert its data. "
       + "Ask the leader, try again after an election, or use CLIENT DURABILITY async"
   }
 
   // MARK: answers
 
-  /// Adds what the machine does not know.
+  /// Completes the machine's answer to a fence (the request to promise a new epoch) with the facts that the machine
+  /// does not know: the number of keys, the cluster's identity, and whether the cluster is known to have committed
+  /// anything.
   func completed(_ answer: FenceAnswer) -> FenceAnswer {
     var answer: FenceAnswer = answer
     let userCount: Int = (engine.access.authority as? SharedUsers)?.snapshot?.entries.count ?? 0
     answer.keys = Int64(keyCount + engine.definitionCount + userCount)
     answer.cluster = answer.position.historyEpoch > 0 ? ancestry.lineage?.cluster : nil
-    // Commits of a single node before it got its peers do not count.
+    // Only commits after the start of the lineage count, which excludes those that a single node made before other
+    // members joined it.
     answer.knowsCommit = answer.cluster != nil && point.settled > ancestry.lineage?.firstOffset ?? .max
     return answer
   }
 
-  func answer(session id: Int64, _ body: (ReplyBuffer) -> Void) {
+  /// Unblocks the session `id` with the reply that `body` writes. Does nothing if the session has closed.
+  func answer(session id: Int64, body: (ReplyBuffer) -> Void) {
     if let session = engine.sessions[id] { engine.unblock(session, body) }
   }
 }

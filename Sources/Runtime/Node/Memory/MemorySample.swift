@@ -1,47 +1,53 @@
 internal import TernQuorum
 
-/// All that a `MemoryBudget` knows, at one moment.
+/// The input of a `MemoryBudget`: a node's memory figures, and the work that affects them, at one moment.
 package struct MemorySample: Sendable {
-  /// The engine's own account.
+  /// The memory use that the engine counts itself, as opposed to the use that the operating system measures.
   package struct Account: Sendable {
-    /// The heap, the log, and the clients' buffers.
+    /// The total size of the heap, the log and the clients' buffers.
     package var usedBytes: Int = 0
     var heapBytes: Int = 0
-    /// The part of the heap that only snapshots need.
+    /// The part of the heap that holds old values which only snapshots still need.
     var retiredBytes: Int = 0
-    /// Resident, but free for new data.
+    /// The heap memory that is resident in the process, but free to be reused for new data.
     var sparedBytes: Int = 0
-    /// The part of `usedBytes` that counts for `maxmemory`.
+    /// The part of `usedBytes` that counts towards `maxmemory`.
     var dataBytes: Int = 0
-    /// 0 for no limit.
+    /// The `maxmemory` setting in bytes, or 0 if there is no such limit.
     package var maxmemory: Int = 0
   }
 
   enum Role: Sendable {
-    /// Without a quorum.
+    /// A node that is not a member of a quorum. It may be a primary or a replica.
     case single
     case leader
-    /// Any other member.
+    /// Any member of a quorum that does not lead, even if it currently follows no leader.
     case follower
   }
 
-  /// As of the last tick. All other figures are current.
+  /// The operating system's figures for the process, as measured at the last tick. All other figures in the sample are
+  /// current.
   var process: ProcessMemory
   package var account: Account = Account()
   var role: Role = .single
-  /// A save or a rewrite runs, and its disk answers.
+  /// Whether a save or a rewrite of the append-only file is running and has made progress recently. A save whose disk
+  /// hangs does not count.
   var isSaving: Bool = false
+  /// Whether this node leads, and is sending a full sync to a replica.
   var servesFullSync: Bool = false
-  /// A working follower reports `MemoryBudget.asksWritersToWait`.
+  /// Whether this node leads, and a connected follower reports `MemoryBudget.asksWritersToWait`.
   var hasFullFollower: Bool = false
-  /// See `SavePressure`.
+  /// Whether this follower has fallen behind its leader and not caught up yet. See `SavePressure`.
   var isBehind: Bool = false
-  /// The growth of a member's log since the last tick.
+  /// The bytes by which a member's log has grown since the last tick.
   var loggedBytes: Int = 0
-  /// The log that waits for a working append-only file, and its limit regardless of memory.
+  /// The bytes of log that have not been written to the append-only file yet. This is 0 if that file is off or failing.
   var unwrittenBytes: Int = 0
+  /// The value of `unwrittenBytes` above which writers wait, however much memory is free.
   var unwrittenBytesMax: Int = .max
+  /// Whether writers are already paused for a `MemoryBudget.Reason`.
   var areWritersWaiting: Bool = false
+  /// The bugs that the simulator has planted on purpose.
   var plants: QuorumPlants = []
 
   package init(_ process: ProcessMemory) { self.process = process }

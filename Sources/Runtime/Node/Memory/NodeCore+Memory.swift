@@ -2,13 +2,16 @@ internal import TernEngine
 internal import TernQuorum
 internal import TernReplication
 
-/// Takes samples for the `MemoryBudget`, and carries out its answers.
+/// Takes the samples for the `MemoryBudget`, and pauses or resumes writers as the budget demands. Everything here runs
+/// under the node's lock.
 extension NodeCore {
-  /// Paths that run for each command test this before they take a sample.
+  /// Whether the process used more than 75 % of its memory limit at the last tick. Code that runs for each command
+  /// tests this first, because taking a whole sample is more expensive.
   package var isMemoryShort: Bool { MemoryBudget.isShort(process.memory) }
   var writesTooFast: Bool { isMemoryShort && leads && memoryBudget.writesTooFast }
   var holdsStreamForMemory: Bool { isMemoryShort && memoryBudget.holdsStream }
 
+  /// The budget for a fresh sample of this node's memory.
   package var memoryBudget: MemoryBudget {
     var sample = MemorySample(process.memory)
     sample.account = MemorySample.Account(
@@ -19,12 +22,13 @@ extension NodeCore {
     if !isReplica { sample.unwrittenBytesMax = Int(aof.lagBytesMax) }
     sample.areWritersWaiting = engine.pause.isOn(.budget)
     guard let quorum else { return MemoryBudget(sample) }
-    let savedAt: Int64 = max(persistence.progress?.movedAt ?? .min, aof.rewriting.progress?.movedAt ?? .min)
-    // After the clock was set back, the last progress of a stalled save is in the future.
+    let saveMovedAt: Int64 = max(persistence.progress?.movedAt ?? .min, aof.rewriting.progress?.movedAt ?? .min)
+    // The time is bounded on both sides: after the wall clock is set back, the last progress of a stalled save appears
+    // to be in the future.
     let stall: Int64 = SavePressure.stallMilliseconds
-    sample.isSaving = savedAt > now - stall && savedAt < now + stall
+    sample.isSaving = saveMovedAt > now - stall && saveMovedAt < now + stall
     sample.isBehind = quorum.following.pressure.isBehind
-    sample.loggedBytes = Int(engine.log.endOffset - quorum.following.pressure.tickEnd)
+    sample.loggedBytes = Int(engine.log.endOffset - quorum.following.pressure.logEndAtLastTick)
     sample.plants = quorum.plants
     sample.role = leads ? .leader : .follower
     sample.servesFullSync = leads && downstream.replicas.contains { $0.group != nil }
@@ -32,7 +36,8 @@ extension NodeCore {
     return MemoryBudget(sample)
   }
 
-  /// Lets the simulator reach `slowDisk` with little data.
+  /// Sets how many bytes of log may await the append-only file before writers wait. The simulator lowers this limit so
+  /// that it can reach `MemoryBudget.Reason.slowDisk` with little data.
   package func limitUnwrittenLog(to bytes: Int64) { aof.lagBytesMax = bytes }
 
   func tickMemory() {
@@ -44,7 +49,7 @@ extension NodeCore {
     reviewWriters()
   }
 
-  /// Makes writers wait for as long as the budget has a reason.
+  /// Pauses writers if the `MemoryBudget` gives a reason to, and resumes them otherwise.
   func reviewWriters() {
     if memoryBudget.wait == .fullSync { cancelDispensableSyncs() }
     let budget: MemoryBudget = memoryBudget
@@ -53,17 +58,18 @@ extension NodeCore {
       !budget.sample.areWritersWaiting || housekeeping.writerWaits.reason != nil,
       "writers wait only for a recorded reason")
     if let reason: MemoryBudget.Reason = budget.wait {
-      pauseWriters(for: reason, budget)
+      pauseWriters(for: reason, budget: budget)
     } else {
       engine.endPause(.budget, logBytesMax: budget.loggedBytesMax)
-      // The writers that have waited may have used up this tick's share.
+      // Ending the pause runs the waiting writes. If they exceed the log growth allowed for this tick, the engine has
+      // paused writers again, and that new pause needs a recorded reason.
       let next: MemoryBudget.Reason? =
         engine.pause.isOn(.budget) ? memoryBudget.wait ?? housekeeping.writerWaits.reason ?? .writeRate : nil
       housekeeping.writerWaits.note(next, now: steadyTime)
     }
   }
 
-  private func pauseWriters(for reason: MemoryBudget.Reason, _ budget: MemoryBudget) {
+  private func pauseWriters(for reason: MemoryBudget.Reason, budget: MemoryBudget) {
     reach(reason)
     housekeeping.writerWaits.note(reason, now: steadyTime)
     guard !budget.sample.areWritersWaiting else { return }
@@ -78,8 +84,10 @@ extension NodeCore {
     engine.startPause(.budget, until: .max, allCommands: false)
   }
 
-  /// The sync of a member must end for the cluster to be safe, so writers wait for it while it moves. Any other replica
-  /// has to try again.
+  /// Frees memory by cancelling the full syncs that are not worth making writers wait for.
+  ///
+  /// The cluster is not safe until a member's full sync has finished, so that sync continues as long as it makes
+  /// progress. Stalled syncs, and syncs of replicas that are not members, are cancelled. Those replicas must try again.
   private func cancelDispensableSyncs() {
     for replica in downstream.replicas where replica.group != nil {
       let hasStalled: Bool = replica.transferSilence(now: steadyTime) > SavePressure.stallMilliseconds
@@ -91,6 +99,7 @@ extension NodeCore {
 }
 
 extension Pause.Purpose {
-  /// The engine has one pause for every `MemoryBudget.Reason`.
+  /// The engine's pause that holds writers for the `MemoryBudget`. All cases of `MemoryBudget.Reason` share this single
+  /// pause.
   static var budget: Pause.Purpose { .disk }
 }
