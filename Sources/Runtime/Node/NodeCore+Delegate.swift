@@ -7,7 +7,8 @@ extension NodeCore: EngineDelegate {
   package func report(_ event: EngineEvent) {
     switch event {
     case .log(let level, let text): log(level, text)
-    case .reservedMessage(let session, let channel, let message): noteReserved(session, channel, message)
+    case .reservedMessage(let session, let channel, let message):
+      noteReserved(session, channel: channel, message: message)
     case .streamError(let command, let error): streamCommandFailed(command, error)
     case .replicaCommand(let session, let command, let error): replicaSent(session, command, error)
     case .httpRequest(let session): housekeeping.warnOfHTTP(session)

@@ -131,7 +131,9 @@ package final class NodeCore {
     engine.table.isOpen = configuration.isEmbedded
     engine.effects.marksRemovals = true
     if configuration.discovers { self.configuration.membership.newID = Self.memberID(using: &random) }
-    if let quorumMachine = self.configuration.quorumMachine { quorum = QuorumNode(quorumMachine, engine, effects) }
+    if let quorumMachine = self.configuration.quorumMachine {
+      quorum = QuorumNode(quorumMachine, engine: engine, effects: effects)
+    }
     beginQuorum()
     applySettings()
     adoptUsers()

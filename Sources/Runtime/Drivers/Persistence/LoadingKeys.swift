@@ -183,7 +183,7 @@ final class LoadingKeys {
     case "repl-stream-db": streamDatabase = Int(Decimal.parse(value) ?? 0)
     case "repl-id": if let id = String(validating: value, as: UTF8.self) { saved = (id, saved?.offset ?? -1) }
     case "repl-offset": saved = (saved?.id ?? "", Decimal.parse(value) ?? -1)
-    default: if source == .file || source == .logBase { core { $0.noteQuorumField(name, value) } }
+    default: if source == .file || source == .logBase { core { $0.noteQuorumField(name, value: value) } }
     }
   }
 

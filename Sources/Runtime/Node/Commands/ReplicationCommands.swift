@@ -185,7 +185,7 @@ enum ReplicationCommands {
       if !replica.isOnline { node.modulePeers.noteFullSync(of: call.session) }
       call.session.gates.insert(.replica)
       call.reply.isMuted = true
-      if node.leads { node.quorum?.noteReplica(id, replica) }
+      if node.leads { node.quorum?.noteReplica(id, replica: replica) }
     }
     node.perform(actions)
     if let replica = node.downstream.replica(id) { node.users?.noteReplica(id, continues: replica.isOnline) }

@@ -106,8 +106,10 @@ extension NodeCore {
     case .primarySharesUsers(let isSharing): users?.isLeaderSharing = isSharing
     case .introduceMember(let link): quorum?.introduce(on: link)
     case .welcomed(let link, let epoch, let end, let lease, let isLearner, let lineage):
-      welcomed(link, epoch, end, lease, isLearner: isLearner, Lineage(lineage))
-    case .metStranger(let link, let reply): metStranger(link, reply)
+      welcomed(
+        on: link, epoch: epoch, leaderEnd: end, leaseMilliseconds: lease, isLearner: isLearner,
+        lineage: Lineage(lineage))
+    case .metStranger(let link, let reply): metStranger(on: link, reply: reply)
     case .acknowledge(let link, let offset):
       quorum?.acknowledge(offset, synced: upstream.fsyncedOffset, on: link, isMixed: isMixed)
     case .discardPartialCommand: stream.discardPartialCommand(engine)

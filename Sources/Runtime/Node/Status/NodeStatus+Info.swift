@@ -35,7 +35,7 @@ extension NodeStatus {
         info.field("repl_stream_errors", node.engine.statistics.unexpectedErrorReplies)
         node.housekeeping.capacity.tell(&info)
         info.field("tern_memory_charged_bytes", node.process.memory.chargedBytes)
-        node.housekeeping.writerWaits.tell(of: node.engine.pause, &info)
+        node.housekeeping.writerWaits.tell(of: node.engine.pause, to: &info)
         tellVitals(&info)
       case "cpu":
         info.section("CPU")

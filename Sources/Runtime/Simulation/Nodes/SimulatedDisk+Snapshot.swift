@@ -22,7 +22,7 @@ extension SimulatedDisk {
           if name == Array("repl-id".utf8) { id = String(decoding: value, as: UTF8.self) }
           if name == Array("repl-offset".utf8) { offset = Int64(String(decoding: value, as: UTF8.self)) ?? -1 }
           if name == Array("repl-stream-db".utf8) { streamDatabase = Int(String(decoding: value, as: UTF8.self)) ?? 0 }
-          core.noteQuorumField(String(decoding: name, as: UTF8.self), value)
+          core.noteQuorumField(String(decoding: name, as: UTF8.self), value: value)
         default: break
         }
       }

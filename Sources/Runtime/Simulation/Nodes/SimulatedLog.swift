@@ -139,7 +139,7 @@ final class SimulatedLog {
       case .rdb(.selectDB(let index)): database = index
       case .rdb(.key(let key)):
         if case .corrupt(let reason) = keys.insert(key, into: database) { throw CommandError(reason) }
-      case .rdb(.aux(let name, let value)): core.noteQuorumField(String(decoding: name, as: UTF8.self), value)
+      case .rdb(.aux(let name, let value)): core.noteQuorumField(String(decoding: name, as: UTF8.self), value: value)
       case .rdb(.end):
         core.engine.install(keys)
         keys = core.engine.stageKeyspace()
