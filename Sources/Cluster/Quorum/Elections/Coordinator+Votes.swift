@@ -1,9 +1,17 @@
-/// The voter's side of an election. A vote is the node's answer to a fence, which it gives once for each epoch.
+// The voter's side of an election.
+//
+// To vote, the coordinator *fences* its own node: it asks the node to *promise* the campaign's epoch, which means to
+// store the epoch on disk and to stop leading or following in earlier epochs. The node answers a fence once for each
+// epoch, and the coordinator publishes the answer as its vote.
+//
+// All state is part of the `Coordinator`, which the node's lock guards.
+
 extension Coordinator {
-  /// The members according to the newest data (rule 9). Configured lists may differ, and then the longest counts.
+  /// The membership reported by the instance with the newest data (rule 9). If the instances have only configured
+  /// lists of members, and the lists differ, the longest list is used.
   var newestMembership: QuorumMembership {
     let states: [MemberState] = statuses.map(\.state).filter { !$0.voters.isEmpty }
-    // A learner's own list says nothing about its group.
+    // A learner's configured list is ignored, because it need not describe the group that the learner follows.
     let informed: [MemberState] = states.filter { !$0.isLearner || $0.report.membership.version > .configured }
     let newest: FenceAnswer? = informed.map(\.report).max {
       ($0.position.historyEpoch, $0.membership.version, $0.membership.names.count)
@@ -12,17 +20,16 @@ extension Coordinator {
     return (newest ?? state.report).membership
   }
 
-  /// Joins the campaign with the highest epoch.
+  /// Votes in the campaign with the highest epoch, or only stores that epoch if the campaign is still preparing a
+  /// handover. Returns whether it has ordered the node to do either.
   mutating func vote() -> Bool {
-    let calls: [(by: PeerStatus, campaign: Campaign)] = statuses.compactMap { status in
+    let campaigns: [(candidate: PeerStatus, campaign: Campaign)] = statuses.compactMap { status in
       status.campaign.map { (status, $0) }
     }
-    if calls.contains(where: { $0.by.run != own.run }) { candidacy.rivalSeenAt = now }
+    if campaigns.contains(where: { $0.candidate.run != own.run }) { candidacy.rivalSeenAt = now }
     guard own.instance.votes else { return false }
-    guard let (candidate, campaign) = calls.max(by: { $0.campaign.epoch < $1.campaign.epoch }),
-      campaign.epoch > state.promise,
-      campaign.epoch > own.vote?.epoch ?? 0
-    else { return false }
+    guard let (candidate, campaign) = campaigns.max(by: { $0.campaign.epoch < $1.campaign.epoch }) else { return false }
+    guard campaign.epoch > state.promise, campaign.epoch > own.vote?.epoch ?? 0 else { return false }
     if campaign.founders.isEmpty {
       guard newestMembership.names.contains(state.name) else { return false }
     } else {
@@ -37,29 +44,39 @@ extension Coordinator {
     }
     invariant(campaign.epoch > max(own.vote?.epoch ?? 0, state.promise), "a member votes once in each epoch")
     own.vote = Vote(epoch: campaign.epoch, candidate: candidate.run)
-    order(.fence(epoch: campaign.epoch, released: candidate.state.report.lastLed), campaign.epoch)
+    order(.fence(epoch: campaign.epoch, released: candidate.state.report.lastLed), promising: campaign.epoch)
     return true
   }
 
-  /// The result of `.fence`; nil if the node has refused. It also takes the refusal of `.promote`.
-  package mutating func fenceEnded(epoch: UInt64, _ answer: FenceAnswer?) {
+  /// Receives the node's result for a `.fence` action, and publishes the result as this instance's vote.
+  ///
+  /// - Parameter answer: The node's answer, or nil if the node has refused a `.fence` or a `.promote` action. After a
+  ///   refusal, the vote for this epoch counts for no candidate.
+  package mutating func fenceEnded(epoch: UInt64, answer: FenceAnswer?) {
     guard own.vote?.epoch == epoch else { return }
     invariant(
       answer == nil || own.vote?.answer == nil || own.vote?.answer?.position == answer?.position, "a vote never changes"
     )
-    if let answer { own.vote?.answer = answer } else { own.vote = Vote(epoch: epoch, candidate: "-") }
+    if let answer {
+      own.vote?.answer = answer
+    } else {
+      own.vote = Vote(epoch: epoch, candidate: "-")
+    }
   }
 
-  /// Promotes the node if the candidate that has its vote has chosen it.
-  mutating func applyVerdict() -> Bool {
-    guard let vote = own.vote, let answer = vote.answer, vote.epoch == state.promise, state.role == .idle,
-      state.stored >= state.promise,
-      vote.epoch > state.report.lastLed ?? 0,
-      statuses.contains(where: {
-        $0.run == vote.candidate && $0.campaign?.epoch == vote.epoch && $0.campaign?.winner == own.run
-      })
-    else { return false }
-    watch.begin(with: nil, now: clock.now)
+  /// Orders the node's promotion if the candidate that this instance voted for has named this instance as the winner.
+  /// Returns whether it has ordered the promotion.
+  mutating func promoteIfElected() -> Bool {
+    guard let vote: Vote = own.vote, let answer: FenceAnswer = vote.answer else { return false }
+    let isStillFenced: Bool = vote.epoch == state.promise && state.role == .idle
+    guard isStillFenced, state.stored >= state.promise else { return false }
+    guard vote.epoch > state.report.lastLed ?? 0 else { return false }
+    let isElected: Bool = statuses.contains { status in
+      let namesThisInstance: Bool = status.campaign?.epoch == vote.epoch && status.campaign?.winner == own.run
+      return status.run == vote.candidate && namesThisInstance
+    }
+    guard isElected else { return false }
+    monitor.begin(with: nil, now: clock.now)
     upkeep = Upkeep(isHandoverRequested: upkeep.isHandoverRequested)
     actions.append(.promote(epoch: vote.epoch, answer))
     return true
@@ -67,6 +84,7 @@ extension Coordinator {
 }
 
 extension QuorumMembership {
+  /// Creates the first membership of a new cluster from the campaign's founders. A write needs a majority of them.
   init(founding campaign: Campaign) {
     self.init(version: Version(epoch: campaign.epoch, number: 0), names: campaign.founders, copies: 0)
   }

@@ -1,9 +1,11 @@
 package import TernWire
 
-/// How far a member's data go: first whose leadership they are from, then how many bytes. The greatest position in a
-/// set that meets every quorum includes every acknowledged write.
+/// How far a member's data reach. Positions are ordered by history epoch, and then by offset. If a set of members
+/// overlaps every quorum, the greatest position in the set includes every acknowledged write.
 package struct QuorumPosition: Hashable, Sendable, Comparable {
+  /// The epoch of the latest leader whose log entries are in the data; 0 if the data have never had a leader.
   package var historyEpoch: UInt64
+  /// The end of the member's log, in bytes.
   package var offset: Int64
 
   package init(historyEpoch: UInt64, offset: Int64) {
@@ -14,25 +16,29 @@ package struct QuorumPosition: Hashable, Sendable, Comparable {
   package static func < (a: Self, b: Self) -> Bool { (a.historyEpoch, a.offset) < (b.historyEpoch, b.offset) }
 }
 
-/// A member's answer to `TERN FENCE`.
+/// A member's answer to a fence (`TERN FENCE`), which is the request to promise a new epoch and to stop leading or
+/// following. The answer describes the member's data, so that `Election` can choose the next leader.
 package struct FenceAnswer: Hashable, Sendable {
   package var position: QuorumPosition
-  /// Whether the data certainly include everything that this member has acknowledged.
+  /// Whether the member's data certainly include everything that the member has acknowledged (rule 6).
   package var isTrusted: Bool
-  /// Counts the member's starts. `TERN PROMOTE` repeats it, and a member that has restarted since refuses.
+  /// The number of times that the member has started. `TERN PROMOTE` repeats this number, so that a member which has
+  /// restarted since its answer can refuse the promotion.
   package var boots: UInt64
-  /// The newest that this member knows. An election counts by the newest one that any answer reports.
+  /// The newest membership that the member knows. An election uses the newest membership that any answer reports.
   package var membership: QuorumMembership
-  /// In all databases: on a first start, a member with data is preferred.
+  /// The number of keys in all of the member's databases. On a first start, a member with keys is preferred.
   package var keys: Int64
-  /// The newest epoch that it has led since its start, and leads no longer. Leases that were granted to it are void.
+  /// The newest epoch that the member has led since its process started, and no longer leads. The leases that followers
+  /// granted to the member in that epoch are void.
   package var lastLed: UInt64?
-  /// It is empty or has lost part of its files. Data that reach this position contain everything that it may have
-  /// acknowledged.
+  /// The position that the member's files may have reached, if the member is empty or has lost part of its files (rule
+  /// 12). Data that reach this position contain everything that the member may have acknowledged.
   package var owed: QuorumPosition?
-  /// `Lineage.cluster` of its data.
+  /// The identity of the cluster to which the member's data belong (`Lineage.cluster`); nil if the data have none.
   package var cluster: String?
-  /// It knows that this cluster has committed something, in any epoch. Earlier releases do not report that.
+  /// Whether the member knows that its cluster has committed something, in any epoch. Members of earlier releases do
+  /// not send this field.
   package var knowsCommit: Bool = false
 
   package init(
@@ -47,8 +53,10 @@ package struct FenceAnswer: Hashable, Sendable {
     self.lastLed = lastLed
   }
 
-  // MARK: the reply
+  // MARK: wire format
 
+  /// The answer as a RESP array with these elements:
+  ///
   /// `[history epoch, offset, trusted, boots, number of members, copies, keys, version of the members, their names,
   /// last led epoch or 0, owed epoch or 0, owed offset, cluster or an empty string, knows of a commit]`
   package var reply: RESPValue {
@@ -64,22 +72,25 @@ package struct FenceAnswer: Hashable, Sendable {
     ])
   }
 
-  /// nil for anything that `write` does not produce. Later versions may append fields.
+  /// Parses an answer in the format of `reply`, or returns nil if the value is malformed. The last four fields may be
+  /// missing, and extra fields are ignored, because later releases may append fields.
   package init?(_ value: RESPValue) {
     guard let fields = value.elements, fields.count >= 10 else { return nil }
     func number(_ index: Int) -> UInt64? { fields[index].integerValue.flatMap { UInt64(exactly: $0) } }
     guard let historyEpoch = number(0), let offset = number(1), let trusted = number(2), let boots = number(3),
-      let count = number(4),
-      let copies = number(5), let keys = number(6), let lastLed = number(9),
-      let version = fields[7].text.flatMap({ QuorumMembership.Version($0) }), let names = fields[8].text,
-      let membership = QuorumMembership(version: version, copies: Int(copies), list: names),
+      let count = number(4), let copies = number(5), let keys = number(6), let lastLed = number(9)
+    else { return nil }
+    guard let version = fields[7].text.flatMap({ QuorumMembership.Version($0) }), let names = fields[8].text else {
+      return nil
+    }
+    guard let membership = QuorumMembership(version: version, copies: Int(copies), list: names),
       membership.names.count == Int(count)
     else { return nil }
     self.init(
       position: .init(historyEpoch: historyEpoch, offset: Int64(offset)), isTrusted: trusted == 1, boots: boots,
-      membership: membership,
-      keys: Int64(keys), lastLed: lastLed == 0 ? nil : lastLed)
-    guard fields.count >= 13, let owedEpoch = number(10), let owedOffset = number(11) else { return }
+      membership: membership, keys: Int64(keys), lastLed: lastLed == 0 ? nil : lastLed)
+    guard fields.count >= 13 else { return }
+    guard let owedEpoch = number(10), let owedOffset = number(11) else { return }
     if owedEpoch > 0 { owed = QuorumPosition(historyEpoch: owedEpoch, offset: Int64(owedOffset)) }
     cluster = fields[12].text.flatMap { $0.isEmpty ? nil : $0 }
     knowsCommit = fields.count > 13 && number(13) == 1

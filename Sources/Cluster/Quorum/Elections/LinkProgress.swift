@@ -1,23 +1,29 @@
-/// Tells a slow link to the leader from a silent one, from its connect until its stream begins.
+/// Distinguishes a slow replication link to the leader from a dead link, from the moment of connecting until the
+/// leader's stream of writes begins.
 ///
-/// Only received bytes are progress. A state is not: a connection can go silent while it awaits the answer to PSYNC, or
-/// in a full sync. But no fixed timeout suits both a lost connection and a starved processor. So the first link is
-/// replaced early, and each further one may be silent twice as long. That also outlasts a leader of an earlier release,
-/// which sends a waiting member a byte every ten seconds.
+/// Only received bytes count as progress. The link's state proves nothing, because a connection can go silent while it
+/// awaits the answer to PSYNC, or during a full sync. However, no fixed timeout suits both a lost connection and a
+/// leader that is starved of processor time. So the first silent link is replaced early, and each further link may be
+/// silent for twice as long. The growing timeout also accommodates a leader of an earlier release, which sends a
+/// waiting member only one byte every ten seconds.
 ///
-/// Times are milliseconds of the `RunningClock`.
+/// Times are milliseconds of the `RunningClock`. The value is part of the `Coordinator`, which the node's lock guards.
 struct LinkProgress: Sendable {
+  /// The greatest number of times that the allowed silence is doubled.
   private static let doublingsMax: Int = 4
 
+  /// When the link's handshake or full sync last made progress.
   private(set) var advancedAt: Int64 = .min / 2
-  /// When the present link has asked for the data.
+  /// When the current link asked the leader for its data; nil unless the link is waiting for or receiving those data.
   private var syncingSince: Int64?
-  /// The links in a row that were given up as silent before their stream began.
+  /// The number of consecutive links that were abandoned as silent before their stream began, up to `doublingsMax`.
   private var stalls: Int = 0
 
+  /// Records the link's state at one step of the coordinator.
   mutating func note(_ stream: LocalState.Stream, hasAdvanced: Bool, timeout: Int64, now: Int64) {
-    // An election may have ended the link.
-    if syncingSince != nil, stream == .down, now - advancedAt > timeout { noteStall() }
+    // An election may close a silent link before the coordinator replaces it. Such a link also counts as a stall.
+    let hasEndedWhileSyncing: Bool = syncingSince != nil && stream == .down
+    if hasEndedWhileSyncing, now - advancedAt > timeout { noteStall() }
     if hasAdvanced { advancedAt = now }
     syncingSince = stream == .syncing ? syncingSince ?? now : nil
     if stream == .up { stalls = 0 }
@@ -25,10 +31,10 @@ struct LinkProgress: Sendable {
 
   mutating func noteStall() { stalls = min(stalls + 1, Self.doublingsMax) }
 
-  /// How much longer than `timeout` the link may be silent. A full sync earns a quarter of its duration, since a new
-  /// link must repeat it.
+  /// Returns how many milliseconds longer than `timeout` the link may be silent. A full sync adds a quarter of its
+  /// duration so far, because a new link would have to repeat the sync.
   func extraTime(timeout: Int64) -> Int64 {
-    let earned: Int64 = max(0, advancedAt - (syncingSince ?? advancedAt)) / 4
-    return min((timeout << stalls) + earned, timeout << Self.doublingsMax) - timeout
+    let syncAllowance: Int64 = max(0, advancedAt - (syncingSince ?? advancedAt)) / 4
+    return min((timeout << stalls) + syncAllowance, timeout << Self.doublingsMax) - timeout
   }
 }

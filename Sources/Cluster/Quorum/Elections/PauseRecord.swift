@@ -1,15 +1,17 @@
-/// Derives the election timeout from the pauses of the voters, unless `tern-election-timeout` is set.
+/// Derives the election timeout from the voters' recent pauses. It is used unless `tern-election-timeout` is set.
 ///
-/// A pause is the time that a voter has taken to answer, beyond its usual round trip. A throttled processor and lost
-/// packets both cause pauses. The timeout is twice the longest recent pause, so the next such pause causes no election.
+/// A *pause* is the time that a voter took to answer, beyond its usual round trip. A throttled processor and lost
+/// packets both cause pauses. The timeout is twice the longest recent pause, so that another pause of the same length
+/// causes no election.
 ///
-/// A leader that answers again soon after its timeout has been replaced needlessly, and its pause raises the timeout in
-/// the same way. A silence of two timeouts or more is a failure, after which an election was right. It changes nothing.
+/// If a leader answers again soon after the timeout, it was replaced needlessly, and its pause raises the timeout like
+/// any other pause. A silence of two timeouts or more counts as a real failure that justified an election, and leaves
+/// the timeout unchanged.
 ///
-/// Times are milliseconds of the `RunningClock`.
+/// Times are milliseconds of the `RunningClock`. The value is part of the `Coordinator`, which the node's lock guards.
 struct PauseRecord: Sendable {
   private static let timeoutRange: ClosedRange<Int64> = 600...3000
-  /// A pause counts half as much after each such period.
+  /// The recorded pause is halved each time that this many milliseconds have passed, so that the timeout shrinks again.
   private static let halfLife: Int64 = 300_000
 
   private var longestPause: Int64 = 0

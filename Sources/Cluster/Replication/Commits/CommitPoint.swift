@@ -1,65 +1,75 @@
 package import TernQuorum
 
-/// How far a member's log is received, stored, committed and published. Offsets count bytes, and -1 is "nothing is
-/// known".
+/// Tracks how far a member's log has been received, stored, committed and published. Offsets count bytes of the log,
+/// and -1 means that the offset is not known.
 ///
 /// ```
 /// log ────────┬─────────────┬─────────────┬─▶
 ///         committed     published     received        `stored` is anywhere up to `received`
 /// ```
 ///
-/// Replies, snapshots, feeds, messages, backups and cuts all read their limit here, and only the methods below move
-/// one.
+/// Replies, snapshots, feeds, messages, backups and cuts of the log all read their limit from this type, and only its
+/// methods change the offsets. The node's lock guards the value.
 ///
-/// - `committed` belongs to one leadership, and starts over with the next. A leader counts it in
-///   `QuorumMachine.commit`; a follower hears it.
-/// - `settled` belongs to the data. It outlasts leaders and restarts, and a log is never cut before it (rules 12 and
-///   17).
+/// A *marker* is the first log entry of an epoch. A *beat* is a log entry in which the leader records its commit
+/// offset.
+///
+/// - `committed` belongs to one leadership, and starts over with the next leadership. A leader computes the offset in
+///   `QuorumMachine.commit`, and a follower learns it from the leader.
+/// - `settled` belongs to the data, so it survives changes of the leader and restarts. The log is never cut back to
+///   before this offset (rules 12 and 17).
 /// - A quorum need not include this member, so `committed` can be ahead of `stored`. On a follower, `confirmed` can
 ///   even be ahead of `received`.
 ///
 /// To add an offset, decide whether it belongs to the leadership (put it in `Term`) or to the data (reset it in
-/// `replaceLog`), and state its place among the others in `checkInvariants`. To change when a write counts as
-/// committed, change `QuorumMachine.commit`.
+/// `replaceLog`), and state its order relative to the other offsets in `checkInvariants`. To change when a write counts
+/// as committed, change `QuorumMachine.commit`.
 package struct CommitPoint: Equatable, Sendable {
   package enum Transition: CoveredCase {
     case firstCommit, firstReport, firstConfirmation
-    /// With and without a rest of the log that the next leader may lack.
+    /// A leadership has ended, either with uncommitted log entries that the next leader may lack (`termEndedWithTail`),
+    /// or with the whole log committed (`termEndedLevel`).
     case termEndedWithTail, termEndedLevel
     case logReplaced
   }
 
-  /// What is forgotten when the leader changes.
+  /// The offsets that belong to one leadership, and are reset when the leader changes.
   private struct Term: Equatable {
     var committed: Int64 = -1
-    /// From the relay's answers, which are faster than the stream's reports.
+    /// On a follower, the highest commit offset that the leader has named in its answers on the relay link. These
+    /// answers arrive sooner than the reports in the replication stream.
     var answered: Int64 = -1
-    /// The end of the latest write that has returned before its commit.
+    /// On a leader, the end of the latest write that has returned to its caller without waiting for its commit.
     var unawaited: Int64 = -1
+    /// On a leader, the commit offset that the latest beat in the log names.
     var logged: Int64 = -1
   }
 
-  /// The end of the log.
+  /// The offset at which this member's log ends.
   package private(set) var received: Int64
-  /// The part that is known to be on this member's disk.
+  /// The offset up to which the log is known to be on this member's disk.
   package private(set) var stored: Int64
-  /// The part that any leader is known to have committed.
+  /// The highest offset that any leader, current or past, is known to have committed.
   package private(set) var settled: Int64 = -1
   private var term: Term = Term()
 
-  /// - Parameter end: that of the loaded files
-  package init(loadedUpTo end: Int64 = 0) { (received, stored) = (end, end) }
+  /// - Parameter end: The log offset at which the files loaded at startup end.
+  package init(loadedUpTo end: Int64 = 0) {
+    received = end
+    stored = end
+  }
 
-  /// The part that the present leader has committed. It is -1 until that includes its marker.
+  /// The offset up to which the current leader has committed the log. It is -1 until the leader's marker is committed.
   package var committed: Int64 { term.committed }
-  /// Follower: all data before this offset are committed. Beats at its end may not be, so it is no position to resume
-  /// from.
+  /// On a follower, the offset before which all changes to the data are known to be committed. Beats just before this
+  /// offset may still be uncommitted, so the offset must not be used as a position to resume from.
   package var confirmed: Int64 { max(term.committed, term.answered) }
-  /// Leader: the end of all writes that have returned, with or without their commit. A linearizable read includes them
-  /// (rule 15).
+  /// On a leader, the end of all writes that have returned to their callers, whether or not they are committed. A
+  /// linearizable read must include these writes (rule 15).
   package var published: Int64 { max(term.committed, term.unawaited) }
 
-  /// Leader: whether data were committed since the last beat in the log.
+  /// Whether the leader should append a beat, because it has committed changes to the data that the last beat in the
+  /// log does not cover.
   package func needsBeat(dataEnd: Int64) -> Bool { min(term.committed, dataEnd) > term.logged }
 
   // MARK: the log
@@ -71,7 +81,7 @@ package struct CommitPoint: Equatable, Sendable {
 
   mutating func store(upTo end: Int64) { stored = max(stored, min(end, received)) }
 
-  /// A full sync or a cut has replaced the log, which is not on disk yet.
+  /// Records that a full sync or a cut has replaced the log. The new log does not count as being on disk yet.
   mutating func replaceLog(end: Int64) {
     reach(Transition.logReplaced)
     received = end
@@ -79,10 +89,11 @@ package struct CommitPoint: Equatable, Sendable {
     term = Term()
   }
 
-  /// The data are others now, and their file names this offset.
+  /// Sets `settled` after the data have been loaded or replaced, to the commit offset that was saved with the new data.
   package mutating func adopt(settled offset: Int64) { settled = offset }
 
-  /// A beat in a file names this offset.
+  /// Raises `settled` to an offset that is known to be committed, such as the offset in a beat that was read from a
+  /// file.
   package mutating func settle(upTo offset: Int64) { settled = max(settled, offset) }
 
   // MARK: leader
@@ -95,7 +106,7 @@ package struct CommitPoint: Equatable, Sendable {
 
   package mutating func publishUnawaited(upTo offset: Int64) { term.unawaited = max(term.unawaited, offset) }
 
-  /// Returns the offset for a new beat in the log.
+  /// Returns the commit offset to write in a new beat, and records that the log now names this offset.
   package mutating func takeBeat() -> Int64 {
     term.logged = term.committed
     return term.committed
@@ -103,23 +114,25 @@ package struct CommitPoint: Equatable, Sendable {
 
   // MARK: follower
 
-  /// The stream has named the leader's commit offset. While a member catches up, it also meets the beats of earlier
-  /// leaders.
+  /// Records a commit offset that a follower has read in the replication stream. While the follower catches up, the
+  /// offset may come from a beat of an earlier leader.
   package mutating func takeReport(_ offset: Int64) {
     if term.committed < 0, offset >= 0 { reach(Transition.firstReport) }
     term.committed = offset
     settle(upTo: offset)
   }
 
+  /// Records a commit offset that the leader has named in an answer on the relay link.
   package mutating func confirm(upTo offset: Int64) {
     if term.answered < 0 { reach(Transition.firstConfirmation) }
     term.answered = max(term.answered, offset)
   }
 
-  /// The relay's link has ended, and the next one may reach another leader.
+  /// Forgets the commit offset learned on the relay link. Call this when the link ends, because the next link may reach
+  /// a different leader.
   package mutating func forgetConfirmations() { term.answered = -1 }
 
-  /// The member neither leads nor follows any more.
+  /// Resets the offsets of the current leadership. Call this when the member stops leading or following.
   package mutating func endTerm(_ plants: QuorumPlants) {
     if term.committed >= 0 { reach(received > term.committed ? Transition.termEndedWithTail : .termEndedLevel) }
     if plants.has(.settlesTail) { settle(upTo: received) }
@@ -128,7 +141,8 @@ package struct CommitPoint: Equatable, Sendable {
 
   // MARK: invariants
 
-  /// - Parameter before: this value at an earlier event of the same leadership; nil unless the member leads
+  /// - Parameter before: This value as it was at an earlier event of the same leadership, or nil if the member has not
+  ///   been leading since that event.
   func checkInvariants(leadingSince before: CommitPoint?) {
     invariant(stored <= received, "the stored part of the log is within the log")
     guard let before else { return }

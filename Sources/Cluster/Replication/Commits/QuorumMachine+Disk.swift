@@ -1,111 +1,130 @@
+// Stores a member's *promise*, which is the highest epoch that the member has agreed to, together with the rest of
+// `QuorumPromise`. No message that depends on a promise leaves the node before the promise is on disk. At most one
+// write is in progress at a time, and changes made during that write are stored by the next write.
+//
+// All state is part of the `QuorumMachine`, which the node's lock guards.
+
 import TernQuorum
 import TernWire
 
-/// Stores a member's promises. Nothing that depends on a promise leaves the node before it is on disk.
 extension QuorumMachine {
-  /// How far the promise is on its way to the disk.
+  /// The progress of writing the promise to disk.
   struct Disk {
+    /// The requests that are waiting for the promise to reach the disk.
     var awaiting: [Awaiting] = []
-    var isPersisting = false
-    var unpersisted = false
-    /// The latest attempt has failed.
+    /// Whether a write of the promise is in progress.
+    var isPersisting: Bool = false
+    /// Whether the promise may have changes that no completed or ongoing write includes.
+    var needsWrite: Bool = false
+    /// Whether the latest attempt to write the promise has failed.
     var hasFailed: Bool = false
-    /// The disk holds at least this epoch.
+    /// The epoch of the promise that this process has most recently written. The disk holds at least this epoch.
     var storedEpoch: UInt64 = 0
-    /// The epoch to store. It is above the promise while a planned failover is prepared.
+    /// The highest epoch that `prepare` has asked to store. While a planned failover is being prepared, it is higher
+    /// than the promised epoch, and is written to disk instead.
     var preparedEpoch: UInt64 = 0
-    /// When the log is synced up to here, this member owes nothing.
-    var settlesAt: Int64?
+    /// The log offset that must be synced to disk before `promise.owed` is cleared. It is set when the member becomes
+    /// trusted.
+    var clearsOwedAt: Int64?
   }
 
-  mutating func persist(_ then: Awaiting) -> [QuorumAction] {
-    disk.awaiting.append(then)
-    disk.unpersisted = true
+  /// Begins to write the promise, unless a write is already in progress. `pending` is completed once the promise is on
+  /// disk.
+  mutating func persist(then pending: Awaiting) -> [QuorumAction] {
+    disk.awaiting.append(pending)
+    disk.needsWrite = true
     guard !disk.isPersisting else { return [] }
     disk.isPersisting = true
-    disk.unpersisted = false
+    disk.needsWrite = false
     if plants.has(.forgetsPromise) {
       var forgotten = QuorumPromise()
       forgotten.acknowledgesDisk = promise.acknowledgesDisk
       return [.persist(forgotten)]
     }
-    return [.persist(toStore)]
+    return [.persist(promiseToStore)]
   }
 
-  /// The highest epoch on the disk.
+  /// The highest epoch that this process has written to disk.
   package var storedEpoch: UInt64 { disk.storedEpoch }
 
   package var hasDiskFailed: Bool { disk.hasFailed }
 
-  private var toStore: QuorumPromise {
-    var stored = promise
+  private var promiseToStore: QuorumPromise {
+    var stored: QuorumPromise = promise
     stored.epoch = max(promise.epoch, disk.preparedEpoch)
     return stored
   }
 
-  /// The promise of the latest `persist` action is on disk.
+  /// Call this when the promise of the latest `persist` action is on disk. It answers the requests that were waiting
+  /// for that promise, and begins another write if the promise has changed in the meantime.
   package mutating func persisted(_ stored: QuorumPromise, now: Int64) -> [QuorumAction] {
-    (disk.isPersisting, disk.hasFailed) = (false, false)
+    disk.isPersisting = false
+    disk.hasFailed = false
     disk.storedEpoch = stored.epoch
     var actions: [QuorumAction] = []
-    var left: [Awaiting] = []
+    var stillAwaiting: [Awaiting] = []
     for item in disk.awaiting {
-      // The promise may have been raised again in the meantime.
+      // The promise may have been raised again during the write. A request for an epoch that is not on disk yet keeps
+      // waiting, and a request to follow a superseded epoch is refused.
       switch item {
       case .nothing: break
       case .preparation(let request, let epoch):
         if epoch > stored.epoch, !plants.has(.forgetsPromise) {
-          left.append(item)
+          stillAwaiting.append(item)
         } else {
           actions.append(.accept(request))
         }
       case .fence(let request, let epoch):
         if epoch > stored.epoch, !plants.has(.forgetsPromise) {
-          left.append(item)
+          stillAwaiting.append(item)
         } else {
-          actions += answer(toFence: request, epoch, now: now)
+          actions += answer(toFence: request, epoch: epoch, now: now)
         }
       case .follow(let request, let epoch, _, _):
         if epoch > stored.epoch, !plants.has(.forgetsPromise) {
-          left.append(item)
+          stillAwaiting.append(item)
         } else if epoch < promise.epoch {
-          if let request { actions += refuse(request, "STALEEPOCH follow \(epoch): promise is \(promise.epoch)") }
+          if let request { actions += refuse(request, with: "STALEEPOCH follow \(epoch): promise is \(promise.epoch)") }
         } else {
           actions += accepted(item)
         }
       case .handshake(let request, let epoch):
-        if epoch > stored.epoch || stored.isLearner != promise.isLearner, !plants.has(.forgetsPromise) {
-          left.append(item)
+        let isStoredPromiseOutdated: Bool = epoch > stored.epoch || stored.isLearner != promise.isLearner
+        if isStoredPromiseOutdated, !plants.has(.forgetsPromise) {
+          stillAwaiting.append(item)
         } else if epoch < promise.epoch {
           actions += refuse(
-            request, "STALEEPOCH the primary leads epoch \(epoch), the promise here is \(promise.epoch)")
+            request, with: "STALEEPOCH the primary leads epoch \(epoch), the promise here is \(promise.epoch)")
         } else {
           actions += accepted(item)
         }
       }
     }
-    disk.awaiting = left
-    if disk.unpersisted {
-      disk.unpersisted = false
-      // The same promise may have been stored again.
-      if toStore != stored {
+    disk.awaiting = stillAwaiting
+    if disk.needsWrite {
+      disk.needsWrite = false
+      // Skip the write if the promise that has just been stored is already up to date.
+      if promiseToStore != stored {
         disk.isPersisting = true
-        actions.append(.persist(toStore))
+        actions.append(.persist(promiseToStore))
       }
     }
     return actions
   }
 
-  /// The promise could not be written. It stays raised in memory, and requests that depend on it are refused.
+  /// Call this when the promise could not be written. The raised promise stays in effect in memory, and the requests
+  /// that were waiting for the write are refused.
   package mutating func persistFailed(_ reason: String) -> [QuorumAction] {
-    (disk.isPersisting, disk.hasFailed) = (false, true)
-    disk.unpersisted = true
+    disk.isPersisting = false
+    disk.hasFailed = true
+    disk.needsWrite = true
     var actions: [QuorumAction] = [.log(.warning, "The promise of epoch \(promise.epoch) cannot be stored: \(reason)")]
     for item in disk.awaiting {
       switch item {
       case .preparation(let request, _), .fence(let request, _), .handshake(let request, _):
-        actions += refuse(request, "ERR the promise cannot be stored: \(reason)")
-      case .follow(let request?, _, _, _): actions += refuse(request, "ERR the promise cannot be stored: \(reason)")
+        actions += refuse(request, with: "ERR the promise cannot be stored: \(reason)")
+      case .follow(let request?, _, _, _):
+        actions += refuse(request, with: "ERR the promise cannot be stored: \(reason)")
       case .follow, .nothing: break
       }
     }
@@ -113,13 +132,16 @@ extension QuorumMachine {
     return actions
   }
 
-  /// The node shuts down, idle and with the whole log on disk. Returns the promise to write, so that the next start is
-  /// trusted.
+  /// Call this at shutdown. Returns a promise that records the end of the log; if the caller writes it to disk, the
+  /// member is trusted at its next start. Returns nil if the member is untrusted, still leads, is writing a promise, or
+  /// has not synced its whole log.
   package mutating func endingCleanly(_ history: ReplicationHistory) -> QuorumPromise? {
-    guard isTrusted, !isLeading, !disk.isPersisting, point.stored >= logEnd else { return nil }
+    let isEverythingOnDisk: Bool = !disk.isPersisting && point.stored >= logEnd
+    guard isTrusted, !isLeading else { return nil }
+    guard isEverythingOnDisk else { return nil }
     promise.owed = nil
-    let isRenamed = !history.replid2.isNone && history.secondReplidOffset == logEnd + 1
-    promise.cleanEnd = .init(replid: history.replid, formerID: isRenamed ? history.replid2 : nil, offset: logEnd)
+    let hasNewID: Bool = !history.replid2.isNone && history.secondReplidOffset == logEnd + 1
+    promise.cleanEnd = .init(replid: history.replid, formerID: hasNewID ? history.replid2 : nil, offset: logEnd)
     return promise
   }
 }

@@ -1,9 +1,12 @@
+// The invariants of `QuorumMachine` that must hold after every event. Only builds with planted bugs check them. An
+// invariant that concerns a single transition is stated in the method that makes the transition.
+
 #if TERN_PLANTED_BUGS
   import TernQuorum
 
-  /// The invariants that hold after every event. Those of a single transition stand where it happens.
   extension QuorumMachine {
-    /// The values that may only grow.
+    /// The machine's state before an event, kept so that `checkInvariants` can verify that no epoch, offset or
+    /// membership version has moved backwards.
     package struct Marks {
       fileprivate let role: Role
       fileprivate let promised: UInt64

@@ -1,10 +1,18 @@
+// Changes the members of a group while the group is running (rule 9).
+//
+// A membership change is a log entry that adds or removes one member, and takes effect as soon as it is appended. A
+// *learner* is a node that follows the leader without counting towards the quorum. The *marker* is the first log entry
+// of the leader's epoch, and the *promise* is the election state that a member keeps on disk.
+//
+// All state is part of the `QuorumMachine`, which the node's lock guards.
+
 package import TernQuorum
 import TernWire
 
-/// Changes of the members while the group is running (rule 9).
 extension QuorumMachine {
-  /// Leader: the members after this change, or the reason why it is refused now. The marker of this leadership and the
-  /// previous change must be committed, and enough members must follow closely to acknowledge writes after the change.
+  /// Returns the membership that would result from `change`, or the reason why the change is refused for now. This node
+  /// must be the leader, its marker and the previous change must be committed, and enough members must follow closely
+  /// to acknowledge writes after the change.
   ///
   /// - Complexity: O(members).
   package func membership(
@@ -18,9 +26,11 @@ extension QuorumMachine {
     if let changeEnd = leadership.changeEnd, changeEnd > committed {
       return .failure(.init("ERR the previous change (\(membership.version)) is not acknowledged by a quorum yet"))
     }
-    // Members that have not received the change elect with redis.conf's number of copies. Their answers must still meet
-    // every majority.
-    if membership.version == .configured, membership.names.count - membership.copies + 1 <= membership.names.count / 2 {
+    // Members that have not received the change still hold elections with the number of copies from redis.conf. The
+    // answers that suffice for such an election must overlap every majority, or the election could miss a write that
+    // was committed after the change.
+    let answersNeeded: Int = membership.names.count - membership.copies + 1
+    if membership.version == .configured, answersNeeded <= membership.names.count / 2 {
       return .failure(
         .init(
           """
@@ -29,7 +39,7 @@ extension QuorumMachine {
           """
         ))
     }
-    var names = membership.names
+    var names: [MemberName] = membership.names
     switch change {
     case .add(let name):
       guard !names.contains(name) else { return .failure(.init("ERR \(name) is a member already")) }
@@ -53,12 +63,12 @@ extension QuorumMachine {
       }
       names.removeAll { $0 == name }
     }
-    // Keeps the difference between the copies and a majority.
-    let more = membership.copies - (membership.names.count / 2 + 1)
+    // If more copies than a bare majority were required, the new membership requires the same number of extra copies.
+    let extraCopies: Int = membership.copies - (membership.names.count / 2 + 1)
     let new = QuorumMembership(
       version: .init(epoch: epoch, number: membership.version.number + 1), names: names,
-      copies: names.count / 2 + 1 + more)
-    let close = names.filter { $0 == configuration.own || followsClosely($0, from: markerEnd, now: now) }
+      copies: names.count / 2 + 1 + extraCopies)
+    let close: [MemberName] = names.filter { $0 == configuration.own || followsClosely($0, from: markerEnd, now: now) }
     guard close.count >= new.copies else {
       return .failure(
         .init(
@@ -71,22 +81,25 @@ extension QuorumMachine {
     return .success(new)
   }
 
-  /// A disk that has stored nothing new for this long counts as hanging.
+  /// A follower's disk counts as hanging if it has stored nothing new for this long.
   private static let slowSyncMillisecondsMax: Int64 = 5000
 
-  /// Whether the member has a recent state of the log. If all disks are slow, no member has. Then it is enough that the
-  /// member answers, and has as much of the log as the quorum.
+  /// Whether the node has acknowledged the marker and a recent state of the leader's log.
+  ///
+  /// If all disks are slow, no follower has acknowledged a recent state. So a node also qualifies if it still answers,
+  /// and has recently acknowledged as much of the log as the quorum had stored.
   private func followsClosely(_ name: MemberName, from markerEnd: Int64, now: Int64) -> Bool {
-    guard let state = leadership.progress[name], state.acknowledged >= markerEnd else { return false }
+    guard let progress = leadership.progress[name], progress.acknowledged >= markerEnd else { return false }
     let lease: Int64 = configuration.leaseMilliseconds + configuration.graceMilliseconds
     let window: Int64 = 2 * (lease + configuration.roundTrip)
-    if state.confirmedAt >= now - window { return true }
-    guard state.heardAt >= now - window else { return false }
-    let isLevelWithQuorum: Bool = state.acknowledged >= leadership.stored
-    return now - state.keptUpAt <= (isLevelWithQuorum ? Self.slowSyncMillisecondsMax : window)
+    if progress.confirmedAt >= now - window { return true }
+    guard progress.heardAt >= now - window else { return false }
+    let isLevelWithQuorum: Bool = progress.acknowledged >= leadership.stored
+    return now - progress.keptUpAt <= (isLevelWithQuorum ? Self.slowSyncMillisecondsMax : window)
   }
 
-  /// Leader: the entry is in the log, ends at `end`, and counts from now on.
+  /// Call this on the leader after it has appended a membership entry that ends at the offset `end`. The new membership
+  /// takes effect at once.
   package mutating func membershipAppended(_ new: QuorumMembership, end: Int64, now: Int64) -> [QuorumAction] {
     guard isLeading else { return [] }
     invariant(
@@ -95,61 +108,71 @@ extension QuorumMachine {
     invariant(
       leadership.changeEnd ?? -1 <= committed ?? -1, "a change of the members waits for the commit of the previous one")
     membership = new
-    noteCounted()
+    updatePromiseForMembership()
     leadership.changeEnd = end
     return logAdvanced(to: end, now: now)
   }
 
-  /// The stream contained an entry.
+  /// Call this when the replication stream contains a membership entry. The entry is ignored unless it is newer than
+  /// the current membership.
   package mutating func membershipApplied(_ new: QuorumMembership) -> [QuorumAction] {
     guard new.version > membership.version else { return [] }
-    let was = isMember
+    let wasMember: Bool = isMember
     membership = new
-    noteCounted()
-    guard was != isMember else { return [] }
+    updatePromiseForMembership()
+    guard wasMember != isMember else { return [] }
     return [
       .log(.warning, "\(configuration.own) is \(isMember ? "a member now" : "no longer a member, and is not counted")")
     ]
   }
 
-  /// After a change that includes this node, its answers count in elections.
-  mutating func noteCounted() {
-    if promise.roster != membership, configuration.members.isEmpty, !configuration.keepsData,
-      membership.version > .configured
-    {
-      (promise.roster, disk.unpersisted) = (membership, true)
+  /// Updates the promise after the membership has changed. A learner that the log now names as a member stops being a
+  /// learner, so that its answers count in elections.
+  mutating func updatePromiseForMembership() {
+    guard membership.version > .configured else { return }
+    // With discovery and without persistence, only the promise can carry the membership across a restart.
+    let needsRoster: Bool = configuration.members.isEmpty && !configuration.keepsData
+    if needsRoster, promise.roster != membership {
+      promise.roster = membership
+      disk.needsWrite = true
     }
-    guard promise.isLearner, isMember, membership.version > .configured else { return }
+    guard promise.isLearner, isMember else { return }
     promise.isLearner = false
-    disk.unpersisted = true
+    disk.needsWrite = true
   }
 
-  /// Sets the members of a node whose data have none. They reach the disk with the next promise.
+  /// Sets the membership of a node whose data contain no membership entry. The membership is written to disk with the
+  /// next write of the promise.
   package mutating func adopt(roster: QuorumMembership) {
-    (membership, promise.roster, disk.unpersisted) = (roster, roster, true)
-    noteCounted()
+    membership = roster
+    promise.roster = roster
+    disk.needsWrite = true
+    updatePromiseForMembership()
   }
 
-  /// `TERN RECOVER` on a node that is not a member. The entry that makes it the only one comes next.
+  /// Makes this node the only member, so that `TERN RECOVER` can promote a node that was not a member. The log entry
+  /// that records this membership is appended after the promotion.
   package mutating func joinForRecovery() {
     membership = QuorumMembership(version: membership.version, names: [configuration.own], copies: 1)
   }
 
-  /// Leader: its marker and its latest change of the members are committed.
+  /// Whether this node leads, and both its marker and its latest membership change are committed.
   package var mayChangeMembers: Bool { committed.map { $0 >= leadership.changeEnd ?? 0 } ?? false }
 
-  /// Leader: the nodes that have acknowledged lately, and those that have acknowledged the whole log.
+  /// Returns the nodes that follow this leader closely (`close`), and the subset of them that has acknowledged the
+  /// whole log (`level`). Both sets are empty on a node that does not lead.
   package func followers(now: Int64) -> (close: Set<MemberName>, level: Set<MemberName>) {
     guard case .leading(_, let markerEnd?) = role else { return ([], []) }
     let close: [MemberName] = leadership.progress.keys.filter { followsClosely($0, from: markerEnd, now: now) }
     return (Set(close), Set(close.filter { leadership.progress[$0]?.acknowledged == logEnd }))
   }
 
-  /// Leader: forgets learners that have gone. There is a limit to their number.
+  /// Makes the leader forget the learners that are no longer connected. The leader admits only a limited number of
+  /// learners, so departed learners would otherwise keep new ones out.
   package mutating func forgetLearners(besides connected: Set<MemberName>) {
     leadership.progress = leadership.progress.filter { connected.contains($0.key) || membership.names.contains($0.key) }
   }
 
-  /// Nodes that follow without being members.
+  /// The sorted names of the nodes that follow this leader without being members.
   package var learners: [MemberName] { leadership.progress.keys.filter { !membership.names.contains($0) }.sorted() }
 }

@@ -1,27 +1,32 @@
+// The settings, the durable state and the outputs of `QuorumMachine`, whose own comment defines the terms used here.
+
 package import TernQuorum
 package import TernWire
 
-/// The settings of redis.conf for quorum durability.
+/// The settings from redis.conf that control quorum durability.
 package struct QuorumConfiguration: Hashable, Sendable {
-  /// `tern-members`: the data nodes, including this one. They count until the log holds a change of them. Empty with
-  /// discovery.
+  /// `tern-members`: the names of the data nodes, including this node. The list applies until the log contains a
+  /// membership change. It is empty if the cluster uses discovery.
   package var members: [MemberName]
   /// `tern-member`: this node's own name.
   package var own: MemberName
-  /// `tern-copies`: members that must hold a write before it is acknowledged, the leader included; more than half.
+  /// `tern-copies`: the number of members, including the leader, that must hold a write before it is acknowledged. It
+  /// is always more than half of the members.
   package var copies: Int
-  /// `tern-quorum-timeout`: how long a reply is held before the client gets `-UNCERTAIN`.
+  /// `tern-quorum-timeout`: how long a reply waits for a quorum before the client gets `-UNCERTAIN` instead.
   package var timeoutMilliseconds: Int64 = 5000
-  /// `tern-lease`: after an acknowledgement, a member takes part in no election for this long.
+  /// `tern-lease`: how long a member stays out of elections after each acknowledgement that it sends to its leader.
   package var leaseMilliseconds: Int64 = 500
   package static let leaseMillisecondsMax: Int64 = 60_000
-  /// How long after the end of a lease a silent member still counts as present, where no guarantee depends on it.
+  /// How long a silent member still counts as present after its lease has ended. This applies only to decisions on
+  /// which no safety guarantee depends.
   package var graceMilliseconds: Int64 = 0
   /// The measured round trip to the farthest member, in milliseconds.
   package var roundTrip: Int64 = 0
-  /// `appendfsync always`: an acknowledgement means "on disk".
-  package var acknowledgesDisk = false
-  /// The member has persistence, so an empty directory may stand in for one with data.
+  /// Whether a member acknowledges log entries only after they are on its disk, as with `appendfsync always`.
+  package var acknowledgesDisk: Bool = false
+  /// Whether the member has persistence. If so, an empty directory does not prove that the member is new, because the
+  /// volume with its data may merely not be mounted.
   package var keepsData: Bool = false
 
   package init(members: [MemberName], own: MemberName, copies: Int? = nil) {
@@ -37,44 +42,52 @@ extension QuorumMembership {
   }
 }
 
-/// The reason why a leader refuses to change the members, as a reply to a client.
+/// The reason why a leader refuses a membership change, worded as an error reply for the client.
 package struct MembershipRefusal: Error, Hashable, Sendable {
   package let text: String
   init(_ text: String) { self.text = text }
 }
 
-/// State that a member must not lose. It is synced to disk before anything that depends on it leaves the node.
+/// The election state that a member must not lose in a crash. It is synced to disk before any message that depends on
+/// it leaves the node.
 package struct QuorumPromise: Hashable, Sendable {
-  /// The highest epoch that this member has promised. It follows no leader of a lower one.
+  /// The highest epoch that this member has promised. The member never follows the leader of a lower epoch.
   package var epoch: UInt64 = 0
-  /// Counts the starts of this node, so that an answer from before a restart can be recognized.
+  /// The number of times that this node has started. It identifies answers to a fence that were given before a restart.
   package var boots: UInt64 = 0
-  /// The end of the log at a shutdown with everything on disk; nil while the node is running, and after a crash.
+  /// Where the log ended at the last shutdown, if the whole log was on disk then. It is nil while the node is running,
+  /// and after a crash.
   package var cleanEnd: CleanEnd?
-  /// Since this start, acknowledged data have been on disk, so a restart forgets nothing.
-  package var acknowledgesDisk = false
-  /// The latest leader did not count this node as a member, whatever its own list says. It is not trusted in elections
-  /// until one does.
-  package var isLearner = false
-  /// How far this member's files may have gone before they were lost or cut; nil once they have caught up (rule 12).
+  /// Whether everything that the member has acknowledged is on its disk, so that the member can be trusted even after a
+  /// crash.
+  package var acknowledgesDisk: Bool = false
+  /// Whether the latest leader treated this node as a learner rather than a member, regardless of the node's own list
+  /// of members. A learner is not trusted in elections until a leader counts it as a member.
+  package var isLearner: Bool = false
+  /// The position that this member's files may have reached before they were lost or truncated (rule 12). It is nil
+  /// once the member has caught up and the data are on disk again.
   package var owed: QuorumPosition?
-  /// With discovery: the members that count while the data have none, such as the founders (rule 13).
+  /// In a cluster with discovery, the membership that applies while the data contain no membership entry, such as the
+  /// list of founders (rule 13).
   package var roster: QuorumMembership?
 
-  /// The files may lack something that was acknowledged, although the process has ended as if they had everything.
+  /// Records that the files may lack acknowledged writes, even though the previous process synced each write before
+  /// acknowledging it.
   package mutating func distrustFiles() { acknowledgesDisk = false }
 
-  /// Records that the files may have had data up to `position`.
+  /// Records that the files may once have held data up to `position`, and that the member is not to be trusted at its
+  /// next start.
   package mutating func owe(_ position: QuorumPosition) {
     cleanEnd = nil
     distrustFiles()
     if position.historyEpoch > 0 { owed = max(owed ?? position, position) }
   }
 
+  /// The replication id and the end offset of the log at a clean shutdown.
   package struct CleanEnd: Hashable, Sendable {
     package var replid: ReplicationID
-    /// The previous id of the same log, if nothing was written since the change: an append-only file gets the new id
-    /// with the next write.
+    /// The log's previous replication id, if nothing has been written since the id changed. An append-only file records
+    /// a new id only with the next write, so the file may still have the previous id.
     package var formerID: ReplicationID?
     package var offset: Int64
     package init(replid: ReplicationID, formerID: ReplicationID? = nil, offset: Int64) {
@@ -83,32 +96,39 @@ package struct QuorumPromise: Hashable, Sendable {
       self.offset = offset
     }
 
-    /// Whether the loaded data are complete.
-    func holds(_ id: ReplicationID, _ end: Int64) -> Bool { end == offset && (id == replid || id == formerID) }
+    /// Whether loaded data with this replication id and end offset are exactly the data that the node had at its
+    /// shutdown.
+    func matches(replid id: ReplicationID, end: Int64) -> Bool {
+      let isSameLog: Bool = id == replid || id == formerID
+      return end == offset && isSameLog
+    }
   }
 
   package init() {}
 }
 
-/// The driver's number for a request that is answered later.
+/// The number by which the owner of a `QuorumMachine` identifies a request, so that a later action can answer the
+/// request.
 package typealias QuorumRequest = Int
 
-/// Orders to the owner of a `QuorumMachine`, to be carried out in sequence.
+/// An instruction to the owner of a `QuorumMachine`. The owner must carry out the actions in the order in which they
+/// are returned.
 package enum QuorumAction: Hashable, Sendable {
   case log(LogLevel, String)
-  /// Write and sync; answer with `persisted` or `persistFailed`.
+  /// Write the promise to disk and sync it. Then call `persisted` or `persistFailed`.
   case persist(QuorumPromise)
   /// Stop leading or following, and refuse writes. Close the links to the primary and to all replicas.
   case standDown(reason: String)
-  /// Answer held requests with this error, since their outcome is unknown.
+  /// Replace the replies that are waiting for a commit with this error, because the outcome of their writes is unknown.
   case failHeld(reason: String)
-  /// Take a new replication id, append the marker of this epoch before anything else, and call `markerAppended`.
+  /// Become the leader: take a new replication id, append this epoch's marker before any other log entry, and then call
+  /// `markerAppended`.
   case lead(epoch: UInt64)
-  /// Follow this primary, and send the epoch in the handshake.
+  /// Replicate from the primary at this address, and send the promised epoch in the handshake.
   case follow(host: String, port: Int)
-  /// Send the replies that depend on the log up to here.
+  /// The log is committed up to this offset. Send the replies that were waiting for that part of the log.
   case release(upTo: Int64)
-  /// Ask the members to renew the lease.
+  /// Send a heartbeat to the members, whose answers renew the leader's lease.
   case sendHeartbeats
   case answer(QuorumRequest, FenceAnswer)
   case accept(QuorumRequest)
