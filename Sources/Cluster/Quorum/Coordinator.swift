@@ -4,10 +4,23 @@ import TernWire
 /// and keeps the voters complete.
 ///
 /// Instances send each other nothing but their `PeerStatus`, periodically and after each change. A campaign, a vote and
-/// a verdict are parts of a status, so a lost or repeated message needs no handling. Each `step` decides from the
+/// a winner are parts of a status, so a lost or repeated message needs no handling. Each `step` decides from the
 /// latest statuses alone.
 ///
 /// The coordinator decides when to act. What is safe is decided by the node's `QuorumMachine` and by `Election`.
+///
+/// A failover by the members takes five steps. `step` drives the first four, whose files are in `Elections`.
+///
+/// 1. A member notices that the leader has failed: neither the commit offset nor the lease advances, or the leader's
+///    port is closed. The member is then *orphaned*, unless the leader's `BusySignaller` reports that a long command is
+///    the reason (`Coordinator+Monitoring.swift`).
+/// 2. If enough voters are orphaned, one of them becomes the candidate, and asks for votes in a new epoch
+///    (`Coordinator+Campaign.swift`).
+/// 3. Each voter *fences* its own node: the node stores the new epoch on disk, stops leading or following, and answers
+///    with the position of its data. The voter publishes this answer as its vote (`Coordinator+Votes.swift`).
+/// 4. The candidate chooses the winner from the votes (`Election.swift`). The winner promotes itself, and the other
+///    members follow the winner when they see that it leads.
+/// 5. The sentinel tells clients about the new leader (`Sentinel/Members/SentinelCore+GroupView.swift`).
 package struct Coordinator: Sendable {
   package var settings: CoordinatorSettings
   /// Why there is no leader, or why this instance does not take part.
@@ -20,7 +33,7 @@ package struct Coordinator: Sendable {
   /// The instances of this cluster that answer, without this one.
   var present: [Peer] = []
   var placement: Placement = Placement()
-  var watch: LeaderMonitor = LeaderMonitor()
+  var monitor: LeaderMonitor = LeaderMonitor()
   var candidacy: Candidacy = Candidacy()
   var founding: Founding = Founding()
   var upkeep: Upkeep = Upkeep()
@@ -40,18 +53,20 @@ package struct Coordinator: Sendable {
   var now: Int64 { clock.now }
   /// The round trip to the farthest voter that answers, in milliseconds.
   package var roundTrip: Int64 { table.roundTrip }
-  /// The time for a connection to answer, and for a step of an election.
-  var timeout: Int64 { max(settings.linkTimeout, electionTimeout) + 2 * roundTrip }
-  /// The setting or the derived value, without the time for slow links.
-  var electionTimeout: Int64 {
+  /// How many milliseconds a peer may take to answer on a connection, or to complete a step of an election.
+  var peerResponseTimeout: Int64 { max(settings.linkTimeout, baseLeaderSilenceTimeout) + 2 * roundTrip }
+  /// How many milliseconds a leader may be silent, before the allowance for slow links is added. The value is
+  /// `tern-election-timeout` if that is set, and is otherwise derived from the voters' recent pauses.
+  var baseLeaderSilenceTimeout: Int64 {
     settings.electionTimeout ?? max(table.pauses.electionTimeout(now: now), settings.lease)
   }
-  /// A leader that has worked, and is then silent for this long, is replaced.
-  var leaderTimeout: Int64 { electionTimeout + 2 * roundTrip }
+  /// How many milliseconds a leader that has been working may be silent before it is replaced, including the allowance
+  /// for slow links.
+  var leaderSilenceTimeout: Int64 { baseLeaderSilenceTimeout + 2 * roundTrip }
   var state: MemberState { local.state }
   var discovers: Bool { settings.instance.size > 0 }
   /// A longer time between two steps is a pause of the process.
-  var gapMax: Int64 { max(250, electionTimeout / 4) }
+  var gapMax: Int64 { max(250, baseLeaderSilenceTimeout / 4) }
 
   /// Call this after each event, and again after the actions have been performed, until it returns none.
   ///
@@ -73,7 +88,7 @@ package struct Coordinator: Sendable {
     findPeers()
     reviewPlacement()
     tryLogins()
-    watchLeader()
+    monitorLeader()
     reviewFounding()
     reviewCatchUp()
     let before: Int = actions.count
@@ -91,7 +106,7 @@ package struct Coordinator: Sendable {
     guard state.role != .mixed, !state.isStopping, !isHeldBack() else {
       return endCampaign(failure: "this member cannot take part")
     }
-    if adoptRoster() || vote() || applyVerdict() || advanceCampaign() || followLeader() { return }
+    if adoptRoster() || vote() || promoteIfElected() || advanceCampaign() || followLeader() { return }
     guard membersElect, own.campaign == nil else { return }
     if state.role == .leader, !own.isOrphaned { return lead() }
     if state.role == .leader, regainQuorum() { return }
@@ -102,7 +117,7 @@ package struct Coordinator: Sendable {
   package var pause: Int64 {
     if own.campaign != nil { return 2 }
     let isUrgent: Bool = own.isOrphaned && wait == nil || table.isRetrying(now: now) || state.isLeaving
-    return isUrgent ? 10 : min(100, max(10, leaderTimeout / 8))
+    return isUrgent ? 10 : min(100, max(10, leaderSilenceTimeout / 8))
   }
 
   /// false while a voter of a fixed list is of an earlier release, or has left the epochs (rule 11). The sentinels

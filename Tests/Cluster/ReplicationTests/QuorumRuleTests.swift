@@ -31,7 +31,7 @@ import Testing
     _ = machine.fence(epoch, now: 0, request: 1)
     _ = machine.persisted(machine.promise, now: now)
     let position = machine.position
-    _ = machine.promote(epoch, position, boots: machine.promise.boots, request: 2)
+    _ = machine.promote(epoch, answered: position, boots: machine.promise.boots, request: 2)
     _ = machine.markerAppended(end: markerEnd, now: now)
   }
 
@@ -41,9 +41,9 @@ import Testing
   func `bytes of earlier epochs are not committed before this epoch's marker is`(isPlanted: Bool) {
     var machine = Self.member(isPlanted ? [.commitsBeforeMarker] : [])
     Self.lead(&machine, epoch: 2, markerEnd: 150, now: 10)
-    let early = machine.acknowledged("b", 100, now: 20)
+    let early = machine.acknowledged("b", upTo: 100, now: 20)
     #expect((machine.committed == 100) == isPlanted && early.contains(.release(upTo: 100)) == isPlanted)
-    #expect(machine.acknowledged("b", 150, now: 30) == [.release(upTo: 150)])
+    #expect(machine.acknowledged("b", upTo: 150, now: 30) == [.release(upTo: 150)])
   }
 
   @Test(arguments: planted)
@@ -213,7 +213,7 @@ import Testing
     var machine = Self.member()
     Self.lead(&machine, epoch: 2, markerEnd: 150, now: 1000)
     #expect(!machine.holdsLease(now: 1000))
-    _ = machine.acknowledged("b", 150, now: 1300)
+    _ = machine.acknowledged("b", upTo: 150, now: 1300)
     #expect(machine.holdsLease(now: 1448) && !machine.holdsLease(now: 1449))
   }
 
@@ -221,9 +221,11 @@ import Testing
     var machine = Self.member()
     Self.lead(&machine, epoch: 2, markerEnd: 150, now: 10)
     #expect(
-      machine.promote(2, .init(historyEpoch: 1, offset: 100), boots: machine.promise.boots, request: 9) == [.accept(9)])
+      machine.promote(2, answered: .init(historyEpoch: 1, offset: 100), boots: machine.promise.boots, request: 9)
+        == [.accept(9)])
     #expect(
-      machine.promote(3, machine.position, boots: 0, request: 9) == [.refuse(9, "STALEEPOCH promote 3: promise is 2")])
+      machine.promote(3, answered: machine.position, boots: 0, request: 9)
+        == [.refuse(9, "STALEEPOCH promote 3: promise is 2")])
   }
 
   @Test func `a member that left the history of epochs vouches for nothing`() {
@@ -309,11 +311,11 @@ extension UpstreamMachine {
     _ = machine.persisted(machine.promise, now: 0)
     _ = machine.fence(2, now: 0, request: 1)
     _ = machine.persisted(machine.promise, now: 0)
-    _ = machine.promote(2, machine.position, boots: machine.promise.boots, request: 2)
+    _ = machine.promote(2, answered: machine.position, boots: machine.promise.boots, request: 2)
     _ = machine.markerAppended(end: 150, now: 5)
     for name in names.dropFirst() {
       _ = machine.memberArrived(name, promise: 2)
-      _ = machine.acknowledged(name, 150, now: 10)
+      _ = machine.acknowledged(name, upTo: 150, now: 10)
     }
     return machine
   }
@@ -335,14 +337,14 @@ extension UpstreamMachine {
     #expect(Self.refusal(machine, .add("d")).contains("TERN FENCE 2 and TERN FOLLOW 2 "))
     guard case (.welcome, let actions) = machine.memberArrived("d", promise: 0) else { return #expect(Bool(false)) }
     #expect(actions == [] && machine.learners == ["d"])
-    #expect(machine.acknowledged("d", 150, now: 15) == [], "a learner counts for nothing")
+    #expect(machine.acknowledged("d", upTo: 150, now: 15) == [], "a learner counts for nothing")
     try Self.make(&machine, .add("d"), end: 200)
     #expect(
       machine.membership.names == ["a", "b", "c", "d"] && machine.membership.copies == 3 && machine.learners == [])
     #expect(machine.membership.version == .init(epoch: 2, number: 1))
     // Three of four, by the new count.
-    #expect(machine.acknowledged("b", 200, now: 30) == [] && machine.committed == 150)
-    #expect(machine.acknowledged("d", 200, now: 31) == [.release(upTo: 200)])
+    #expect(machine.acknowledged("b", upTo: 200, now: 30) == [] && machine.committed == 150)
+    #expect(machine.acknowledged("d", upTo: 200, now: 31) == [.release(upTo: 200)])
   }
 
   @Test func `a member with another list is refused until the members have been changed, and is not a learner`() throws
@@ -361,7 +363,7 @@ extension UpstreamMachine {
     }
     // After a change of the members, the log counts, and a configuration file may be older.
     _ = machine.memberArrived("d", promise: 0, list: larger)
-    _ = machine.acknowledged("d", 150, now: 15)
+    _ = machine.acknowledged("d", upTo: 150, now: 15)
     try Self.make(&machine, .add("d"), end: 200)
     guard case (.welcome(_, _, _, isLearner: false), _) = machine.memberArrived("b", promise: 2, list: larger) else {
       return #expect(Bool(false))
@@ -409,9 +411,9 @@ extension UpstreamMachine {
     try Self.make(&machine, .remove("e"), end: 200)
     #expect(machine.membership.names == ["a", "b", "c", "d"] && machine.membership.copies == 3)
     #expect(Self.refusal(machine, .remove("d")).contains("the previous change (2.1) is not acknowledged"))
-    for name in ["b", "c"] { _ = machine.acknowledged(name, 200, now: 30) }
+    for name in ["b", "c"] { _ = machine.acknowledged(name, upTo: 200, now: 30) }
     #expect(machine.committed == 200)
-    _ = machine.acknowledged("d", 200, now: 30)
+    _ = machine.acknowledged("d", upTo: 200, now: 30)
     try Self.make(&machine, .remove("d"), end: 250, now: 40)
     #expect(machine.membership.version == .init(epoch: 2, number: 2) && machine.membership.copies == 2)
     _ = machine.fence(3, now: 0, request: 5)
@@ -446,7 +448,7 @@ extension UpstreamMachine {
     #expect(actions == [] && hello == .refused("STALEEPOCH epoch is 2, your promise 9"), "no member, no say")
     _ = machine.fence(3, now: 0, request: 4)
     _ = machine.persisted(machine.promise, now: 1000)
-    let answer = machine.promote(3, machine.position, boots: machine.promise.boots, request: 5)
+    let answer = machine.promote(3, answered: machine.position, boots: machine.promise.boots, request: 5)
     #expect(answer == [.refuse(5, "ERR promote 3: this node is not a member (b c)")])
   }
 

@@ -3,7 +3,9 @@ import TernWire
 /// Tells the instances of this cluster from those of others, and from copies of a member.
 extension Coordinator {
   /// Whether the address has answered lately.
-  func isAlive(_ link: PeerLink) -> Bool { link.trouble == nil && now - link.repliedAt <= max(timeout, 500) }
+  func isAlive(_ link: PeerLink) -> Bool {
+    link.trouble == nil && now - link.repliedAt <= max(peerResponseTimeout, 500)
+  }
 
   mutating func sortPeers() {
     present = []
@@ -68,7 +70,7 @@ extension Coordinator {
     }
     // That may be the previous run of this instance, which the others have not missed yet.
     let sightings: [Sighting] = present.flatMap(\.status.sightings)
-    if !watch.hasTakenPart, sightings.contains(where: { $0.name == state.name && $0.run != own.run }) { return true }
+    if !monitor.hasTakenPart, sightings.contains(where: { $0.name == state.name && $0.run != own.run }) { return true }
     let clusters: Set<String> = Set(present.compactMap(\.status.state.report.cluster))
     guard discovers, state.isBlank, clusters.count > 1 else { return false }
     let places: [String] = present.compactMap { peer in

@@ -46,8 +46,8 @@ extension Coordinator {
     // A process that is ending may still accept a connection.
     let isGone: Bool = isRefused || failures > 2
     drop(
-      at, isGone ? .gone : table.links[at].trouble, retryIn: isGone ? min(timeout / 4, 250) : failures == 1 ? 0 : 10,
-      closes: false)
+      at, isGone ? .gone : table.links[at].trouble,
+      retryIn: isGone ? min(peerResponseTimeout / 4, 250) : failures == 1 ? 0 : 10, closes: false)
   }
 
   package mutating func linkReceived(_ link: Int, _ bytes: UnsafeRawBufferPointer) {
@@ -204,7 +204,8 @@ extension Coordinator {
       // TCP doubles its pauses, so a new connection notices a healed network much sooner.
       // A link that opens and then stays silent again may be slower than the timeout.
       let limit: Int64 =
-        connection.isOpen ? max(timeout, 500) * (link.trouble == .silent ? 3 : 1) : max(timeout * 3 / 4, 1100)
+        connection.isOpen
+        ? max(peerResponseTimeout, 500) * (link.trouble == .silent ? 3 : 1) : max(peerResponseTimeout * 3 / 4, 1100)
       if !connection.isOpen || !connection.unanswered.isEmpty, now - connection.movedAt > limit {
         drop(at, .silent, retryIn: 0)
       }
@@ -262,6 +263,6 @@ extension Coordinator {
   /// Stand-bys have little to tell each other.
   private func period(of link: PeerLink) -> Int64 {
     let isIdle: Bool = link.status.map { $0.run == own.run || $0.state.isLearner && state.isLearner } ?? false
-    return isIdle ? timeout / 2 : min(leaderTimeout / 5, 250)
+    return isIdle ? peerResponseTimeout / 2 : min(leaderSilenceTimeout / 5, 250)
   }
 }

@@ -45,7 +45,7 @@ extension Coordinator {
       }
       // The leader learns of a new `masteruser` from this login, and then keeps that user from being removed.
       let hasNewUser: Bool = trial.attempt == nil && trial.user != loginUser
-      guard now >= trial.dueAt || hasNewUser, now - peer.busyAt > timeout else { continue }
+      guard now >= trial.dueAt || hasNewUser, now - peer.busyAt > peerResponseTimeout else { continue }
       if trial.attempt == nil { beginTrial(at, to: peer.address) } else { endTrial(at, problem: "there is no answer") }
     }
     let failed: [LoginTrial] = table.trials.filter { $0.problem != nil }
@@ -53,7 +53,7 @@ extension Coordinator {
   }
 
   private mutating func beginTrial(_ at: Int, to address: ServerAddress) {
-    let deadline: Int64 = now + max(timeout, 2000) + 8 * roundTrip
+    let deadline: Int64 = now + max(peerResponseTimeout, 2000) + 8 * roundTrip
     let link: Int = table.takeID()
     table.trials[at].attempt = LoginTrial.Attempt(link: link)
     table.trials[at].dueAt = deadline

@@ -6,7 +6,7 @@ extension Coordinator {
   package var alarm: String? { placement.alarm }
 
   /// `Outlook.outsideDigest` of the leader that this instance was last told to follow.
-  package var leadersOutsideDigest: UInt64? { watch.leader.flatMap(status(of:))?.outlook.outsideDigest }
+  package var leadersOutsideDigest: UInt64? { monitor.leader.flatMap(status(of:))?.outlook.outsideDigest }
 
   mutating func reviewPlacement() {
     let formerAlarm: String? = placement.alarm

@@ -60,7 +60,7 @@ extension Coordinator {
   package var electionTimeoutText: String {
     let source: String = settings.electionTimeout == nil ? "derived from measured pauses" : "as configured"
     let slowLinks: String = roundTrip > 0 ? ", and \(2 * roundTrip) ms more for round trips" : ""
-    return "Election timeout: \(electionTimeout) ms, \(source)\(slowLinks)."
+    return "Election timeout: \(baseLeaderSilenceTimeout) ms, \(source)\(slowLinks)."
   }
 
   /// An instance that answers and has the cluster's data, if this one has none.

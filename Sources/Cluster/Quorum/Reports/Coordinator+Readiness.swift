@@ -102,7 +102,7 @@ extension Coordinator {
     }
     guard leading.run != own.run else { return nil }
     let isLevel: Bool =
-      catchUp.levelAt >= max(clock.resumedAt, now - max(timeout, 1000))
+      catchUp.levelAt >= max(clock.resumedAt, now - max(peerResponseTimeout, 1000))
       && leading.state.report.position.offset - state.report.position.offset <= Self.lagBytesMax
     return isLevel && (state.report.isTrusted || state.isLearner)
       ? nil : "this instance has not caught up with the leader"
@@ -133,11 +133,11 @@ extension Coordinator {
     guard wait != nil, leader == nil, table.discoveryProblem == nil, rivals.isEmpty else { return false }
     let absent: [PeerLink] = namedLinks.filter { !isAlive($0) }
     // A voter that this instance has lost must have left discovery, as a deleted pod does.
-    guard absent.allSatisfy({ !watch.hasHadLeader && ($0.trouble == .gone || !discovers && $0.trouble == .silent) })
+    guard absent.allSatisfy({ !monitor.hasHadLeader && ($0.trouble == .gone || !discovers && $0.trouble == .silent) })
     else { return false }
     if !absent.isEmpty || eligible.count < size { return true }
     // Newcomers have taken the places of the voters that this instance has lost, so no further start is due.
-    if watch.hasHadLeader, eligible.contains(where: \.isNewcomer) { return false }
+    if monitor.hasHadLeader, eligible.contains(where: \.isNewcomer) { return false }
     return newestMembership.names.contains { status(of: $0) == nil }
   }
 }

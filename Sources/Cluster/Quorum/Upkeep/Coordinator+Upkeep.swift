@@ -93,7 +93,7 @@ extension Coordinator {
     }
     upkeep.stuckSince = stuck == nil || statuses.contains { $0.campaign != nil } ? nil : upkeep.stuckSince ?? now
     guard let stuck, let since = upkeep.stuckSince,
-      now - since >= max(Self.graceMilliseconds, timeout / 2) || !state.isWorking,
+      now - since >= max(Self.graceMilliseconds, peerResponseTimeout / 2) || !state.isWorking,
       objection(to: state.report.membership, among: statuses.filter { !$0.state.isStopping }) == nil
     else { return false }
     // After a pause of this leader, the promise may belong to a successor whose status has not been read yet.

@@ -112,7 +112,8 @@ extension NodeCore {
     case .promote(let epoch, let answer):
       let request: QuorumRequest = quorum.requests.open(for: .coordinator(epoch: epoch))
       stepQuorum {
-        $0.promote(epoch, answer.position, boots: answer.boots, isLoading: data.isOnlyInFiles, request: request)
+        $0.promote(
+          epoch, answered: answer.position, boots: answer.boots, isLoading: data.isOnlyInFiles, request: request)
       }
     case .follow(let epoch, let address):
       let hasLed: Bool = coordination.hasLed || leads

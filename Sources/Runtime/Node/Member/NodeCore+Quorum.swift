@@ -173,7 +173,7 @@ extension NodeCore {
   }
 
   private func tellCoordinator(_ epoch: UInt64, _ answer: FenceAnswer?) {
-    coordination?.coordinator.fenceEnded(epoch: epoch, answer)
+    coordination?.coordinator.fenceEnded(epoch: epoch, answer: answer)
     coordination?.nextStep = .min
   }
 

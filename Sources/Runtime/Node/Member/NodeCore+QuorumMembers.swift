@@ -53,7 +53,7 @@ extension NodeCore {
     else { return }
     let offset = replica.acknowledged
     quorum?.machine?.note(received: offset, on: id)
-    stepQuorum { $0.acknowledged(name, offset, now: steadyTime) }
+    stepQuorum { $0.acknowledged(name, upTo: offset, now: steadyTime) }
   }
 
   // MARK: commands, after their batch
@@ -98,7 +98,9 @@ extension NodeCore {
       stepQuorum { $0.fence(epoch, released: released, now: steadyTime, request: request) }
     case .promote(let epoch, let position, let boots):
       let request = quorum.requests.open(for: .session(session.id))
-      stepQuorum { $0.promote(epoch, position, boots: boots, isLoading: data.isOnlyInFiles, request: request) }
+      stepQuorum {
+        $0.promote(epoch, answered: position, boots: boots, isLoading: data.isOnlyInFiles, request: request)
+      }
     case .follow(let epoch, let host, let port):
       let request = quorum.requests.open(for: .session(session.id))
       stepQuorum { $0.follow(epoch, host: host, port: port, request: request) }
@@ -271,7 +273,9 @@ extension NodeCore {
     guard let quorum, let epoch = quorum.machine?.promise.epoch else { return }
     // A stand-by may be all that is left.
     if quorum.machine?.isMember == false { quorum.machine?.joinForRecovery() }
-    stepQuorum { $0.promote(epoch, answer.position, boots: answer.boots, isLoading: data.isOnlyInFiles, request: 0) }
+    stepQuorum {
+      $0.promote(epoch, answered: answer.position, boots: answer.boots, isLoading: data.isOnlyInFiles, request: 0)
+    }
     guard leads else { return completion("ERR this member could not be promoted; try again") }
     log(.warning, "TERN RECOVER: this member continues the cluster alone. Writes that only the others had are lost.")
     let version: QuorumMembership.Version = .init(epoch: epoch, number: answer.membership.version.number + 1)
