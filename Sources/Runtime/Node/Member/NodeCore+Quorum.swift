@@ -185,7 +185,7 @@ extension NodeCore {
 
   /// Tells the coordinator the result of its request for `epoch`. `answer` is nil if the machine has refused.
   private func endCoordinatorFence(epoch: UInt64, answer: FenceAnswer?) {
-    coordination?.coordinator.fenceEnded(epoch: epoch, answer)
+    coordination?.coordinator.fenceEnded(epoch: epoch, answer: answer)
     coordination?.nextStep = .min
   }
 

@@ -71,7 +71,7 @@ extension NodeCore {
     guard let replica = inPlace(&downstream, { $0.replica(id) }), replica.isOnline else { return }
     let offset: Int64 = replica.acknowledged
     quorum?.machine?.note(received: offset, on: id)
-    stepQuorum { $0.acknowledged(name, offset, now: steadyTime) }
+    stepQuorum { $0.acknowledged(name, upTo: offset, now: steadyTime) }
   }
 
   // MARK: commands, after their batch
@@ -121,7 +121,7 @@ extension NodeCore {
       stepQuorum { $0.fence(epoch, released: released, now: steadyTime, request: request) }
     case .promote(let epoch, let position, let boots):
       let request: QuorumRequest = quorum.requests.open(for: .session(session.id))
-      stepQuorum { $0.promote(epoch, position, boots: boots, isLoading: data.isOnlyInFiles, request: request) }
+      stepQuorum { $0.promote(epoch, answered: position, boots: boots, isLoading: data.isOnlyInFiles, request: request) }
     case .follow(let epoch, let host, let port):
       let request: QuorumRequest = quorum.requests.open(for: .session(session.id))
       stepQuorum { $0.follow(epoch, host: host, port: port, request: request) }
@@ -333,7 +333,9 @@ extension NodeCore {
     // The only surviving node may be a stand-by, which is not a voter. It must become a voter before it can be
     // promoted.
     if quorum.machine?.isMember == false { quorum.machine?.joinForRecovery() }
-    stepQuorum { $0.promote(epoch, answer.position, boots: answer.boots, isLoading: data.isOnlyInFiles, request: 0) }
+    stepQuorum {
+      $0.promote(epoch, answered: answer.position, boots: answer.boots, isLoading: data.isOnlyInFiles, request: 0)
+    }
     guard leads else { return completion("ERR this member could not be promoted; try again") }
     log(.warning, "TERN RECOVER: this member continues the cluster alone. Writes that only the others had are lost.")
     let version: QuorumMembership.Version = .init(epoch: epoch, number: answer.membership.version.number + 1)
