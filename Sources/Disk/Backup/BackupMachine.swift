@@ -1,227 +1,297 @@
-/// The continuous backup of one node, as a state machine without I/O. While the node leads, it takes the place over
-/// (`Takeover`), writes the log (`Shipper`), and looks after snapshots and old objects (`Keeper`). It only reads from
-/// the node, so no client waits for the store.
+/// The continuous backup of one node, as a state machine without I/O.
 ///
-/// A driver runs the requests of `calls`, and calls `step` after each answer and at least ten times a second.
+/// When the node becomes the leader, the machine first decides whether the node may write to the backup store
+/// (`Takeover`). It then uploads the log (`Shipper`), writes snapshots and removes old objects (`Keeper`). While the
+/// node does not lead, the machine only checks that the store is readable (`StoreProbe`). The machine pulls data from
+/// the node, and the node never calls the machine, so no client waits for the store.
+///
+/// Terms used throughout this module:
+/// - The *store* is the folder or object store that holds the backup.
+/// - A *leadership* is a period in which the node is the leader of a quorum, or the primary if there is no quorum.
+/// - A *run* is a period in which one node writes the backup.
+/// - A *timeline* is a snapshot and the gapless log that follows it. Several runs may write one timeline in succession.
+/// - A run's *fork* is the log offset at which the run began.
+/// - A *segment* is an object in the store that holds a range of the log.
+/// - *Steady* times are milliseconds of a monotonic clock. *Wall-clock* times are milliseconds since 1970.
+///
+/// A driver executes the requests in `calls`, and calls `step` after each answer and at least ten times a second. The
+/// machine has no lock: only the driver's backup thread may use it and the objects that it owns.
 package final class BackupMachine {
+  /// The objects that exist only while this node writes the backup.
   private struct Writers {
     let session: BackupSession
     let shipper: Shipper
     let keeper: Keeper
+
+    var error: BackupError? { shipper.retries.error ?? keeper.error }
   }
 
-  package var calls: BackupCalls { place.calls }
+  /// The state of a leader that is trying to take over the backup and bring it up to date.
+  private struct PendingTakeover {
+    /// The steady time of the first attempt.
+    let startedAt: Int64
+    /// The backup settings at the latest attempt. When the settings change, the takeover is retried at once.
+    let rules: BackupRules
+  }
+
+  package var calls: BackupCalls { store.calls }
   private let node: any BackupNode
-  private let place: KnownBackupStore
+  private let store: KnownBackupStore
   private let takeover: Takeover
   private let probe: StoreProbe
   private let plants: BackupPlants
   private var writers: Writers?
-  private var takeovers: Attempts = Attempts(pauseMax: 10_000)
-  /// A takeover waits for the store.
-  private var isAsking: Bool = false
-  /// The turn for which the node seeks the place, since when, and with which rules.
-  private var seeking: (turn: Int, since: Int64, rules: BackupRules)?
-  /// The wall clock minus the steady one, at the last step.
+  private var takeoverRetries: RetrySchedule = RetrySchedule(pauseMax: 10_000)
+  /// Whether a takeover attempt is waiting for an answer from the store.
+  private var isAwaitingStore: Bool = false
+  private var pendingTakeover: PendingTakeover?
+  /// The wall-clock time minus the steady time at the last step, or nil if the node did not lead at that step.
   private var clockOffset: Int64?
   private var isStopping: Bool = false
-  /// A takeover has found the backup gone, and the status does not say so yet.
-  private var loss: BackupError?
-  private var reported: BackupStatus = BackupStatus()
-  /// The last run has written everything, and ended with the node.
+  /// Set when a takeover attempt finds that the backup has disappeared. The next status report consumes the error.
+  private var unreportedLoss: BackupError?
+  private var reportedStatus: BackupStatus = BackupStatus()
+  /// Whether the last run ended because the node is shutting down, and uploaded all committed writes first.
   private var hasFinished: Bool = false
-  /// After `stop`: nothing more can be done.
+  /// Becomes true after `stop`, once the machine has uploaded the remaining writes or has given up on them.
   package private(set) var hasStopped: Bool = false
 
-  /// A backup that lags further is failing, even if its store reports nothing.
+  /// The lag in milliseconds above which the backup counts as failing, even if the store reports no error.
   package static let lagMax: Int64 = 30_000
-  /// If the clock is set forward by more, a new timeline begins.
+  /// If the wall clock jumps forward by more than this many milliseconds, the backup begins a new timeline.
   private static let clockStepMax: Int64 = 600_000
 
-  package init(_ node: any BackupNode, _ claims: BackupClaims, seed: UInt64, steady: Int64, plants: BackupPlants = []) {
+  package init(_ node: any BackupNode, claims: BackupClaims, seed: UInt64, steady: Int64, plants: BackupPlants = []) {
     self.node = node
     self.plants = plants
     let calls = BackupCalls(steady: steady)
-    place = KnownBackupStore(calls)
-    probe = StoreProbe(place)
-    takeover = Takeover(node, claims, seed: seed, plants: plants)
+    store = KnownBackupStore(calls)
+    probe = StoreProbe(store)
+    takeover = Takeover(node, claims: claims, seed: seed, plants: plants)
   }
 
-  /// The node takes no more writes. The machine writes the rest.
+  /// Begins the shutdown. Call this once the node accepts no more writes. The following steps upload the remaining log,
+  /// and then set `hasStopped`.
   package func stop() {
     isStopping = true
-    takeovers.hurry()
+    takeoverRetries.makeDue()
   }
 
-  /// Whether a node that leads has writes that the backup lacks.
+  /// Whether the node leads and may have committed writes that are not in the backup.
   package var owesWrites: Bool {
-    node.turn().map { turn in writers.map { $0.session.cursor < turn.committed } ?? !hasFinished } ?? false
+    guard let leadership = node.leadership() else { return false }
+    guard let writers else { return !hasFinished }
+    return writers.session.cursor < leadership.committed
   }
 
-  /// The object that is being read to check the store, so that a simulator can tell that request from the writer's.
+  /// The name of the object that `StoreProbe` is currently reading. The simulator uses the name to distinguish the
+  /// probe's read from the reads of the backup's writer.
   package var probedName: String? { probe.sample?.name }
 
   package func step() {
     guard !hasStopped else { return }
-    let turn: BackupLeadership? = checkedTurn()
-    if let writers { advance(writers, turn) }
-    if writers == nil, !hasStopped { seek(turn) }
-    if turn == nil, !isStopping { probe.step() } else { probe.postpone() }
-    report(turn)
-  }
-
-  private func checkedTurn() -> BackupLeadership? {
-    let turn: BackupLeadership? = node.turn()
-    let before: Int64? = exchange(&clockOffset, with: turn.map { $0.now - $0.steady })
-    guard let before, let clockOffset,
-      !(-BackupCatalog.clockTolerance...Self.clockStepMax).contains(clockOffset - before)
-    else {
-      return turn
+    let leadership: BackupLeadership? = leadershipAfterClockCheck()
+    if let writers { advance(writers, leadership: leadership) }
+    if writers == nil, !hasStopped { attemptTakeover(leadership) }
+    if leadership == nil, !isStopping {
+      probe.step()
+    } else {
+      probe.postpone()
     }
-    node.say(
-      "The clock has moved by \((clockOffset - before) / 1000) seconds. The backup begins a new timeline.",
-      isWarning: true)
-    node.journal { $0.interrupt(isReplica: false) }
-    return node.turn()
+    reportStatus(leadership)
   }
 
-  // MARK: a run
+  /// Returns the node's current leadership. If the wall clock has jumped since the last step, this first ends the
+  /// current timeline, because a restore by time needs consistent times within a timeline.
+  private func leadershipAfterClockCheck() -> BackupLeadership? {
+    let leadership: BackupLeadership? = node.leadership()
+    let previousOffset: Int64? = exchange(&clockOffset, with: leadership.map { $0.now - $0.steady })
+    guard let previousOffset, let clockOffset else { return leadership }
+    let jump: Int64 = clockOffset - previousOffset
+    if (-BackupCatalog.clockTolerance...Self.clockStepMax).contains(jump) { return leadership }
+    node.say("The clock has moved by \(jump / 1000) seconds. The backup begins a new timeline.", isWarning: true)
+    node.journal { $0.interrupt(isReplica: false) }
+    return node.leadership()
+  }
 
-  private func advance(_ writers: Writers, _ turn: BackupLeadership?) {
+  // MARK: Writing the backup
+
+  private func advance(_ writers: Writers, leadership: BackupLeadership?) {
     let session: BackupSession = writers.session
-    let journal: (turn: Int, era: Int, end: Int64?) = node.journal { ($0.turn, $0.era, $0.endOfTurn) } ?? (0, 0, nil)
-    if journal.turn != session.turn.number { session.isLeading = false }
+    let journal: (leadershipNumber: Int, era: Int, endOfLeadership: Int64?) =
+      node.journal { ($0.leadershipNumber, $0.era, $0.endOfLeadership) } ?? (0, 0, nil)
+    if journal.leadershipNumber != session.leadership.number { session.isLeading = false }
     if journal.era != session.era { session.isOver = true }
-    if session.isActive, let turn, turn.number == session.turn.number {
-      session.turn = turn
-      session.turnSeenAt = calls.steady
-      writers.keeper.changeEnd = writers.shipper.changeEnd
-      writers.keeper.step(isStopping: isStopping)
-      if !isStopping {
-        // The log must reach a new snapshot. And if removals fail, no successor could remove a token.
-        if writers.keeper.isWritingSnapshot || writers.keeper.error != nil { session.wake(at: calls.steady) }
-        writers.shipper.step()
-      } else if !writers.keeper.isWritingSnapshot || session.hasSnapshot {
-        writers.shipper.drain(upTo: turn.committed)
-      }
-    } else if !session.isOver, !session.isLeading || isStopping {
-      // A node that leads again continues from its own log.
-      if turn == nil, session.hasSnapshot {
-        writers.shipper.drain(upTo: journal.end ?? session.turn.committed)
+    let mustEndRun: Bool = !session.isLeading || isStopping
+    if session.isActive, let leadership, leadership.number == session.leadership.number {
+      advanceWhileLeading(writers, leadership: leadership)
+    } else if !session.isOver, mustEndRun {
+      // A former leader uploads the writes that it had committed. If the node already leads again, the run ends at once
+      // instead, because the node's next run uploads those writes.
+      if leadership == nil, session.hasSnapshot {
+        writers.shipper.drain(upTo: journal.endOfLeadership ?? session.leadership.committed)
       } else {
         session.isOver = true
       }
     }
-    // Writes never wait for the backup, and its store may hang.
-    if !session.isActive || turn?.affordsSnapshot == false { writers.keeper.releaseSnapshot() }
-    guard session.isOver else { return }
-    writers.keeper.cancel()
-    node.journal { $0.endRun() }
-    self.writers = nil
-    place.anchor = nil
-    if session.hasSnapshot { place.hasHadSnapshot = true }
-    takeovers.note(nil, at: calls.steady, nextAfter: calls.steady - session.beganAt < 1000 ? 500 : 0)
-    hasFinished = isStopping && session.isLeading && session.hasSnapshot && session.cursor >= session.turn.committed
-    hasStopped = isStopping && (hasFinished || writers.shipper.attempts.error ?? writers.keeper.error != nil)
+    // A snapshot in progress makes the node retain overwritten values. Client writes never wait for the backup and the
+    // store may hang, so the snapshot is dropped when the run has ended or memory is short.
+    if !session.isActive || leadership?.affordsSnapshot == false { writers.keeper.releaseSnapshot() }
+    if session.isOver { endRun(writers) }
   }
 
-  // MARK: taking over
+  private func advanceWhileLeading(_ writers: Writers, leadership: BackupLeadership) {
+    let session: BackupSession = writers.session
+    session.leadership = leadership
+    session.leadershipSeenAt = calls.steady
+    writers.keeper.changeEnd = writers.shipper.changeEnd
+    writers.keeper.step(isStopping: isStopping)
+    if !isStopping {
+      // The writer must not go idle in two cases. During a snapshot, the uploaded log has to reach the snapshot's
+      // offset. After a maintenance error, the store may be refusing removals, and then a successor could not wake this
+      // writer by removing its token (see `IdlePeriod`).
+      if writers.keeper.isWritingSnapshot || writers.keeper.error != nil { session.wake(at: calls.steady) }
+      writers.shipper.step()
+    } else if !writers.keeper.isWritingSnapshot || session.hasSnapshot {
+      writers.shipper.drain(upTo: leadership.committed)
+    }
+  }
 
-  private func seek(_ turn: BackupLeadership?) {
-    guard let turn else {
-      seeking = nil
-      takeovers = Attempts(pauseMax: 10_000)
+  private func endRun(_ writers: Writers) {
+    let session: BackupSession = writers.session
+    writers.keeper.cancelVerification()
+    node.journal { $0.endRun() }
+    self.writers = nil
+    store.anchor = nil
+    if session.hasSnapshot { store.hasHadSnapshot = true }
+    let wasShortRun: Bool = calls.steady - session.beganAt < 1000
+    takeoverRetries.record(nil, at: calls.steady, nextAfter: wasShortRun ? 500 : 0)
+    let isShuttingDownAsLeader: Bool = isStopping && session.isLeading
+    let hasUploadedEverything: Bool = session.hasSnapshot && session.cursor >= session.leadership.committed
+    hasFinished = isShuttingDownAsLeader && hasUploadedEverything
+    let hasFinishedOrFailed: Bool = hasFinished || writers.error != nil
+    hasStopped = isStopping && hasFinishedOrFailed
+  }
+
+  // MARK: Taking over the backup
+
+  private func attemptTakeover(_ leadership: BackupLeadership?) {
+    guard let leadership else {
+      pendingTakeover = nil
+      takeoverRetries = RetrySchedule(pauseMax: 10_000)
       hasStopped = isStopping
       return
     }
-    if seeking?.rules != turn.rules { takeovers.hurry() }
-    seeking = (turn.number, seeking?.since ?? calls.steady, turn.rules)
-    guard !isAsking, turn.hasLease || isStopping, takeovers.isDue(at: calls.steady) else { return }
+    if pendingTakeover?.rules != leadership.rules { takeoverRetries.makeDue() }
+    pendingTakeover = PendingTakeover(startedAt: pendingTakeover?.startedAt ?? calls.steady, rules: leadership.rules)
+    let isAttemptDue: Bool = !isAwaitingStore && takeoverRetries.isDue(at: calls.steady)
+    guard isAttemptDue else { return }
+    guard leadership.hasLease || isStopping else { return }
     let askedAt: Int64 = calls.steady
-    isAsking = true
-    place.survey { [self] answer in
-      isAsking = false
-      guard let turn = node.turn(), turn.hasLease else {
-        hasStopped = isStopping
-        return
+    isAwaitingStore = true
+    store.survey { [self] answer in
+      isAwaitingStore = false
+      decideTakeover(answer, askedAt: askedAt)
+    }
+  }
+
+  /// Acts on the store listing that a takeover attempt requested at the steady time `askedAt`.
+  private func decideTakeover(_ answer: Result<BackupCatalog, BackupError>, askedAt: Int64) {
+    guard let leadership = node.leadership(), leadership.hasLease else {
+      hasStopped = isStopping
+      return
+    }
+    do throws(BackupError) {
+      let catalog: BackupCatalog = try answer.get()
+      let hadSnapshot: Bool = exchange(&store.hasHadSnapshot, with: catalog.hasSnapshot)
+      if hadSnapshot, !catalog.hasSnapshot { unreportedLoss = .replacedStore }
+      switch try takeover.decide(catalog, leadership: leadership, store: store, askedAt: askedAt) {
+      case .wait: takeoverRetries.record(nil, at: calls.steady, nextAfter: 500)
+      case .wake(let token, let advice): wakeWriter(token, advice: advice)
+      case .refuse(let reason): throw BackupError(reason)
+      case .begin(let session): beginRun(session)
       }
-      do throws(BackupError) {
-        let catalog: BackupCatalog = try answer.get()
-        if exchange(&place.hasHadSnapshot, with: catalog.hasSnapshot), !catalog.hasSnapshot { loss = .replacedPlace }
-        switch try takeover.decide(catalog, turn, place, askedAt: askedAt) {
-        case .wait: takeovers.note(nil, at: calls.steady, nextAfter: 500)
-        case .wake(let token, let advice): wakeWriter(token, advice: advice)
-        case .refuse(let reason): throw BackupError(reason)
-        case .begin(let session): begin(session)
-        }
-      } catch {
-        takeovers.note(error, at: calls.steady)
-        hasStopped = isStopping
-      }
+    } catch {
+      takeoverRetries.record(error, at: calls.steady)
+      hasStopped = isStopping
     }
   }
 
   private func wakeWriter(_ token: BackupObject, advice: String) {
-    isAsking = true
-    place.remove([token.name]) { [self] failure in
-      isAsking = false
-      takeovers.note(
-        failure.map { BackupError("its idle writer cannot be woken: \($0). \(advice)", $0.kind) }, at: calls.steady)
+    isAwaitingStore = true
+    store.remove([token.name]) { [self] failure in
+      isAwaitingStore = false
+      let error: BackupError? = failure.map {
+        BackupError("its idle writer cannot be woken: \($0). \(advice)", kind: $0.kind)
+      }
+      takeoverRetries.record(error, at: calls.steady)
       if failure != nil { hasStopped = isStopping }
     }
   }
 
-  private func begin(_ session: BackupSession) {
-    takeovers.note(nil, at: calls.steady)
-    let isInTime: Bool? = node.journal {
-      if $0.turn == session.turn.number { $0.reached(session.cursor, era: session.era) }
-      return $0.turn == session.turn.number
+  private func beginRun(_ session: BackupSession) {
+    takeoverRetries.record(nil, at: calls.steady)
+    let isStillLeading: Bool? = node.journal { journal in
+      guard journal.leadershipNumber == session.leadership.number else { return false }
+      journal.noteUploaded(upTo: session.cursor, era: session.era)
+      return true
     }
-    guard isInTime == true else { return }
+    guard isStillLeading == true else { return }
     writers = Writers(
-      session: session, shipper: Shipper(node, place, session, plants: plants),
-      keeper: Keeper(node, place, session, plants: plants))
+      session: session,
+      shipper: Shipper(node, store: store, session: session, plants: plants),
+      keeper: Keeper(node, store: store, session: session, plants: plants))
     let verb: String = session.hasSnapshot ? "continues" : "begins"
     node.say("The backup \(verb) the timeline \(session.run.timeline) at offset \(session.run.fork)", isWarning: false)
   }
 
-  // MARK: the status
+  // MARK: Reporting the status
 
-  private func problem(_ turn: BackupLeadership) -> String? {
-    if let error = writers.map({ $0.shipper.attempts.error ?? $0.keeper.error }) ?? takeovers.error {
-      return error.description
-    }
-    guard node.journal({ $0.lag(now: turn.now) }) ?? 0 > Self.lagMax, !plants.has(.ignoresLag) else { return nil }
+  /// Describes why the backup is failing, or returns nil if the backup is healthy.
+  private func problem(_ leadership: BackupLeadership) -> String? {
+    let error: BackupError? = if let writers { writers.error } else { takeoverRetries.error }
+    if let error { return error.description }
+    let lag: Int64 = node.journal { $0.lag(now: leadership.now) } ?? 0
+    guard lag > Self.lagMax, !plants.has(.ignoresLag) else { return nil }
     return writers == nil
       ? "another node still writes it, or its store is slow" : "it is more than \(Self.lagMax / 1000) seconds behind"
   }
 
-  private func report(_ turn: BackupLeadership?) {
+  /// How long this leader has been waiting to take over the backup, or 0 once it writes the backup. The milliseconds
+  /// are rounded down to whole seconds, so that the status does not change at every step.
+  private var waitingMilliseconds: Int64 {
+    guard writers == nil, let pendingTakeover else { return 0 }
+    return (calls.steady - pendingTakeover.startedAt) / 1000 * 1000
+  }
+
+  private func reportStatus(_ leadership: BackupLeadership?) {
     var status: BackupStatus = BackupStatus()
-    status.verifiedAt = writers?.keeper.verified?.wall
+    status.verifiedAt = writers?.keeper.lastVerification?.wallTime
     status.byteCount = writers?.keeper.byteCount ?? 0
     status.probeError = probe.error?.description
-    if let turn {
+    if let leadership {
       status.isWriting = writers != nil
       status.idleEnd = writers?.shipper.idleEnd ?? -1
-      status.waitingMilliseconds = writers == nil ? seeking.map { (calls.steady - $0.since) / 1000 * 1000 } ?? 0 : 0
-      status.error = loss.take()?.description ?? problem(turn)
-      if let writers, writers.session.hasSnapshot, writers.shipper.hasReachedMark {
-        status.isCurrent = true
-        seeking = nil
+      status.waitingMilliseconds = waitingMilliseconds
+      status.error = unreportedLoss.take()?.description ?? problem(leadership)
+      status.isCurrent = writers.map { $0.session.hasSnapshot && $0.shipper.hasReachedTransactionEnd } ?? false
+      if status.isCurrent {
+        pendingTakeover = nil
+      } else {
+        // An error that was reported earlier stays in the status until the backup is up to date again.
+        status.error = status.error ?? reportedStatus.error
       }
-      // An alarm lasts until the backup is current again.
-      if !status.isCurrent { status.error = status.error ?? reported.error }
     }
-    guard status != reported else { return }
-    if reported.error == nil, let error = status.error {
+    guard status != reportedStatus else { return }
+    if reportedStatus.error == nil, let error = status.error {
       node.say("ALARM: the backup fails: \(error)", isWarning: true)
     }
-    if reported.error != nil, status.error == nil, turn != nil { node.say("The backup works again", isWarning: false) }
-    if reported.probeError == nil, let error = status.probeError {
+    let hasErrorCleared: Bool = reportedStatus.error != nil && status.error == nil
+    if hasErrorCleared, leadership != nil { node.say("The backup works again", isWarning: false) }
+    if reportedStatus.probeError == nil, let error = status.probeError {
       node.say("This node could not continue the backup as the leader: \(error)", isWarning: true)
     }
-    reported = status
+    reportedStatus = status
     node.journal { $0.status = status }
   }
 }

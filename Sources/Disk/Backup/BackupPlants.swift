@@ -1,31 +1,33 @@
-/// A rule of the backup that can be broken on purpose, to show that the simulator notices.
+/// A planted bug: a rule of the backup that a test can break on purpose, to prove that the simulator detects the
+/// violation. Each case describes the faulty behavior.
 package enum BackupPlant: String, CaseIterable, Sendable {
-  /// A node takes over although the backup has writes that it lacks.
+  /// A node takes over the backup although the backup contains writes that the node lacks.
   case takesOverWhenBehind
-  /// A node takes over while another one still writes.
+  /// A node takes over the backup while another node is still writing it.
   case ignoresLivingWriter
-  /// A writer does not notice that its place has been replaced.
+  /// The writer does not notice that its store has been replaced, for example by mounting a volume over the folder.
   case ignoresMount
-  /// A snapshot's time alone decides that everything before it is old.
+  /// The objects before a snapshot count as expired if the snapshot's time is old, whatever their own times are.
   case trustsSnapshotTime
-  /// Old moments are removed right after the clock has been set.
+  /// The writer removes expired history right after the wall clock was changed, although the new time may be wrong.
   case trustsClock
-  /// Segments are removed although the merged one has not been read back.
+  /// The writer removes short segments without first checking that the merged segment that replaces them is intact.
   case trustsCover
-  /// Old snapshots are removed without a verification.
+  /// The writer removes old snapshots without first verifying the newest snapshot.
   case removesUnverified
-  /// Verification only reads the snapshot.
+  /// Verification loads the snapshot, but does not replay the log.
   case verifiesSnapshotOnly
-  /// The status ignores how old the backup is.
+  /// The status reports no error when the backup lags too far behind the node.
   case ignoresLag
-  /// A writer looks at its store only when it tidies up.
+  /// The writer skips the periodic listing of the store that it should make between maintenance rounds.
   case doesNotWatch
-  /// A node takes a resting writer for dead without waking it.
+  /// A node assumes that an idle writer has stopped, without first trying to wake that writer.
   case doesNotWake
-  /// An idle writer goes on uploading heartbeats.
+  /// The writer never goes idle, so it keeps uploading heartbeats while the data do not change.
   case neverRests
 }
 
+/// The planted bugs that are switched on. They only take effect in a build with `TERN_PLANTED_BUGS`.
 package struct BackupPlants: ExpressibleByArrayLiteral, Sendable {
   private let plants: [BackupPlant]
 

@@ -1,32 +1,40 @@
-/// The contents of a store, judged by the names of its objects.
+/// An immutable index of a backup store, built from a listing of the objects' names and sizes without reading any
+/// object.
+///
+/// The catalog groups the objects into *timelines*, each of which is a snapshot and the log that follows it, and
+/// chooses the timeline for a restore. A *source* is the node or cluster that a timeline's data belong to.
 package struct BackupCatalog: Sendable {
-  /// The sizes. Other files in the store are left alone.
+  /// The backup's objects, each with its stored size in bytes. Files with other names in the store are ignored.
   package let objects: [BackupObject: Int]
-  /// Those of `objects` that could not be read. Most are uploads that were cut off.
+  /// The objects that are listed, but whose contents were found to be invalid. Most of them are truncated uploads.
   package let damaged: Set<BackupObject>
-  /// Objects whose writing was not completed.
+  /// The objects that exist under a temporary name, because their upload has not been completed.
   package let temporaries: [BackupObject]
-  /// The newest last.
+  /// The timelines in the store, ordered from oldest to newest.
   package let timelines: [BackupTimeline]
 
-  /// Clocks of members may differ by this many milliseconds. If a clock is set back further, a new timeline begins.
+  /// By how many milliseconds the clocks of a cluster's members may differ. If a clock is set back by more than this,
+  /// the backup begins a new timeline.
   package static let clockTolerance: Int64 = 5000
-  /// A moment may be this long after a writer's last sign of life. Later, the writer may have gone on without its
-  /// backup.
+  /// How far after the backup's last upload a requested restore time may lie. A later time is refused, because the node
+  /// may have kept accepting writes that never reached the backup.
   private static let afterEndMilliseconds: Int64 = 60_000
 
-  /// - Parameter damaged: with their sizes in the listing. If that has changed since, the upload was still under way.
+  /// - Parameter damaged: The objects that were found damaged, each with the size that it had at that time. If
+  ///   `listing` shows a different size, the upload was merely still in progress, and the object no longer counts as
+  ///   damaged.
   package init(_ listing: [String: Int], damaged: [BackupObject: Int] = [:]) {
     var objects: [BackupObject: Int] = [:]
     var temporaries: [BackupObject] = []
     for (name, size) in listing {
       let isTemporary: Bool = name.hasSuffix(BackupObject.temporarySuffix)
-      guard
-        let object = BackupObject(name: isTemporary ? String(name.dropLast(BackupObject.temporarySuffix.count)) : name)
-      else {
-        continue
+      let finalName: String = isTemporary ? String(name.dropLast(BackupObject.temporarySuffix.count)) : name
+      guard let object = BackupObject(name: finalName) else { continue }
+      if isTemporary {
+        temporaries.append(object)
+      } else {
+        objects[object] = size
       }
-      if isTemporary { temporaries.append(object) } else { objects[object] = size }
     }
     self.init(objects, damaged: Set(damaged.filter { objects[$0.key] == $0.value }.keys), temporaries: temporaries)
   }
@@ -35,7 +43,8 @@ package struct BackupCatalog: Sendable {
     self.objects = objects
     self.damaged = damaged
     self.temporaries = temporaries
-    // A node that has strayed into the place may have left a few segments.
+    // An unrelated node that was pointed at this store by mistake may have left a few segments. Sources without a
+    // snapshot are therefore ignored, unless no source has a snapshot.
     let sources: Set<String> = Set(objects.keys.filter { $0.kind == .snapshot }.map(\.run.source))
     let relevant: [BackupObject] = objects.keys.filter { sources.isEmpty || sources.contains($0.run.source) }
     timelines = Dictionary(grouping: relevant, by: \.run.timeline).values.flatMap {
@@ -46,7 +55,7 @@ package struct BackupCatalog: Sendable {
 
   var hasSnapshot: Bool { objects.keys.contains { $0.kind == .snapshot } }
 
-  /// Without the objects of other nodes and clusters.
+  /// Returns a catalog that contains only the objects of the node or cluster `source`.
   package func only(_ source: String) -> BackupCatalog {
     let ownTemporaries: [BackupObject] = temporaries.filter { $0.run.source == source }
     guard ownTemporaries.count < temporaries.count || objects.keys.contains(where: { $0.run.source != source }) else {
@@ -62,10 +71,10 @@ package struct BackupCatalog: Sendable {
   }
 
   package var byteCount: Int { objects.values.reduce(0, &+) }
-  /// The timeline with the latest data.
+  /// The timeline that holds the latest data. Timelines whose first snapshot was never completed are skipped.
   package var newest: BackupTimeline? { timelines.last { !$0.isUnfinished } }
 
-  /// One line for each period that can be restored.
+  /// The periods of time that can be restored, as one line of text per period for the operator.
   package var periodLines: [String] {
     timelines.flatMap { timeline in
       timeline.periods.map {
@@ -77,13 +86,14 @@ package struct BackupCatalog: Sendable {
     }
   }
 
-  /// An error that says what the backup has instead.
-  func refusal(_ reason: String, _ kind: BackupError.Kind = .refusal) -> BackupError {
-    BackupError(
-      reason + (periodLines.isEmpty ? "" : ". The backup has: " + periodLines.suffix(20).joined(separator: "; ")), kind)
+  /// Returns an error that gives `reason` for refusing a restore, followed by the periods that can be restored.
+  func refusal(_ reason: String, kind: BackupError.Kind = .refusal) -> BackupError {
+    let lines: [String] = periodLines
+    let alternatives: String = lines.isEmpty ? "" : ". The backup has: " + lines.suffix(20).joined(separator: "; ")
+    return BackupError(reason + alternatives, kind: kind)
   }
 
-  /// The timeline to restore from.
+  /// Chooses the timeline from which `target` is restored. Throws if no timeline fits, or if the choice is ambiguous.
   func timeline(for target: RestoreTarget) throws(BackupError) -> BackupTimeline {
     let usable: [BackupTimeline] = timelines.filter { !$0.isUnfinished && $0.name == target.timeline ?? $0.name }
     guard let latest = usable.last else {
@@ -114,9 +124,8 @@ package struct BackupCatalog: Sendable {
     guard moment <= target.now else {
       throw refusal("\(Moment.text(moment)) is in the future: check its time zone. \(last)")
     }
-    guard
-      moment - times.upperBound <= Self.afterEndMilliseconds || tip.isRelease || tip.isResting || !tip.hasRegularWriter
-    else {
+    let isShortlyAfterEnd: Bool = moment - times.upperBound <= Self.afterEndMilliseconds
+    guard isShortlyAfterEnd || !tip.expectsFurtherUploads else {
       throw refusal("the backup ends before \(Moment.text(moment)). \(last)")
     }
     return latest

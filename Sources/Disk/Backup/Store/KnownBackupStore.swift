@@ -1,90 +1,117 @@
-/// A store, and what this process has learnt about it. A listing alone is not enough: it may be late, and it shows cut
-/// uploads.
+/// A backup store, together with everything that this process has learned about the store's objects.
+///
+/// A listing of the store is not reliable on its own. It may lack recent changes, and it includes truncated objects
+/// from interrupted uploads. This class corrects listings with the process's own recent changes, and remembers which
+/// objects were found intact or damaged. It has no lock, and is used only on the thread that drives `calls`.
 package final class KnownBackupStore {
-  /// What an intact object other than a part says about its writer.
-  struct Proof {
+  /// What is known about a segment, a heartbeat or the last piece of a snapshot, after this process has read or written
+  /// that object successfully.
+  struct IntactObject {
     let origin: BackupOrigin
-    /// The last bytes of its log, if it has been read.
-    var tail: [UInt8] = []
+    /// Up to 256 bytes from the end of the log in the object. Empty unless the object is a segment that was read back.
+    var lastLogBytes: [UInt8] = []
+  }
+
+  /// A write or a removal that this process has completed.
+  private struct Change {
+    /// The size of the written object in bytes, or nil if the object was removed.
+    let size: Int?
+    /// The steady time at which the store confirmed the change.
+    let completedAt: Int64
   }
 
   package let calls: BackupCalls
-  /// This process's writes, with their sizes, and its removals.
-  private var recent: [String: (size: Int?, at: Int64)] = [:]
-  /// How often a write has found the place replaced.
-  private var moves: Int = 0
-  private(set) var proofs: [BackupObject: Proof] = [:]
-  private var damaged: [BackupObject: Int] = [:]
-  /// An object that must still be there when the next one is written.
+  /// This process's recent writes and removals by object name, which a listing may not show yet.
+  private var recentChanges: [String: Change] = [:]
+  /// How many writes have failed because the store had been replaced, for example by mounting another volume.
+  private var replacementCount: Int = 0
+  private(set) var intactObjects: [BackupObject: IntactObject] = [:]
+  /// The objects that were found damaged, each with the size that the listing showed at that time.
+  private var damagedSizes: [BackupObject: Int] = [:]
+  /// The name of an earlier upload that must still exist when the next object is written. If that object is gone, the
+  /// store has been replaced or emptied, and the write fails.
   var anchor: String?
-  /// This process has written or listed a snapshot here, and has not missed it since.
+  /// Whether this process has written or seen a snapshot in the store. A takeover attempt that finds no snapshot
+  /// reports the loss and resets the flag.
   var hasHadSnapshot: Bool = false
-  private var serial: Int64 = 0
+  /// The number of segment names that `newPart` has handed out.
+  private var segmentSerial: Int64 = 0
 
-  /// How late a listing may be.
+  /// How many milliseconds a write or a removal may take to show up in the store's listings.
   private static let listingDelay: Int64 = 20_000
 
   package init(_ calls: BackupCalls) { self.calls = calls }
 
-  /// Lists the store, and reads the `ends` of its timelines.
+  /// Lists the store, and builds a catalog of its objects. The snapshots' last pieces and the objects at the end of
+  /// each timeline may be truncated uploads, so they are read as well, and the catalog marks those that are damaged.
   ///
-  /// - Parameter listsPeriods: also reads the `unprovenMerges`, so that no period rests on a cut upload
+  /// - Parameter listsPeriods: Pass true if the catalog will be used to list the restorable periods. The catalog's
+  ///   `unverifiedMerges` are then read too, so that no listed period depends on a truncated upload.
   package func survey(listsPeriods: Bool = false, then completion: @escaping BackupCalls.Completion<BackupCatalog>) {
     let askedAt: Int64 = calls.steady
-    let movesBefore: Int = moves
+    let replacementCountBefore: Int = replacementCount
     calls.ask(.list, bytes: 1_500_000) { [self] (answer: Result<[String: Int], BackupError>) in
       switch answer {
       case .failure(let error): completion(.failure(error))
       case .success(var listing):
-        recent = recent.filter { $0.value.at > askedAt - 6 * Self.listingDelay }
-        for (name, change) in recent where change.at > askedAt - Self.listingDelay {
+        recentChanges = recentChanges.filter { $0.value.completedAt > askedAt - 6 * Self.listingDelay }
+        for (name, change) in recentChanges where change.completedAt > askedAt - Self.listingDelay {
           listing[name] = change.size.map { listing[name] ?? $0 }
         }
-        proofs = proofs.filter { listing[$0.key.name] != nil }
-        // If the place has been replaced meanwhile, the listing has objects of the former one.
-        examine(listing, listsPeriods) { [self] in
-          if moves == movesBefore { completion($0) } else { survey(listsPeriods: listsPeriods, then: completion) }
+        intactObjects = intactObjects.filter { listing[$0.key.name] != nil }
+        examine(listing, listsPeriods: listsPeriods) { [self] result in
+          if replacementCount == replacementCountBefore {
+            completion(result)
+          } else {
+            // The store was replaced during the survey, so the listing may contain objects of the previous store.
+            survey(listsPeriods: listsPeriods, then: completion)
+          }
         }
       }
     }
   }
 
+  /// Reads the listed objects that may be truncated and have not been checked yet. When an object turns out to be
+  /// damaged, its timeline ends with an earlier object, so the check repeats until no unchecked object remains.
   private func examine(
-    _ listing: [String: Int], _ listsPeriods: Bool, then completion: @escaping BackupCalls.Completion<BackupCatalog>
+    _ listing: [String: Int], listsPeriods: Bool, then completion: @escaping BackupCalls.Completion<BackupCatalog>
   ) {
-    let catalog: BackupCatalog = BackupCatalog(listing, damaged: damaged)
-    let suspects: [BackupObject] = catalog.timelines.flatMap(\.ends) + (listsPeriods ? catalog.unprovenMerges : [])
-    let doubtful: Set<BackupObject> = Set(suspects.filter { proofs[$0] == nil })
-    guard !doubtful.isEmpty else { return completion(.success(catalog)) }
-    calls.forEach(doubtful.sorted { $0.name < $1.name }) { [self] object, done in
-      prove(object, in: catalog) { done($0.failure?.kind == .damage ? nil : $0.failure) }
+    let catalog: BackupCatalog = BackupCatalog(listing, damaged: damagedSizes)
+    let candidates: [BackupObject] =
+      catalog.timelines.flatMap(\.possiblyTruncated) + (listsPeriods ? catalog.unverifiedMerges : [])
+    let unchecked: Set<BackupObject> = Set(candidates.filter { intactObjects[$0] == nil })
+    guard !unchecked.isEmpty else { return completion(.success(catalog)) }
+    calls.forEach(unchecked.sorted { $0.name < $1.name }) { [self] object, done in
+      readSegment(object, in: catalog) { done($0.failure?.kind == .damage ? nil : $0.failure) }
     } then: { [self] error in
-      if let error { completion(.failure(error)) } else { examine(listing, listsPeriods, then: completion) }
+      if let error { return completion(.failure(error)) }
+      examine(listing, listsPeriods: listsPeriods, then: completion)
     }
   }
 
+  /// Reads the stored bytes of an object, without checking or decompressing them.
   func read(
     _ object: BackupObject, in catalog: BackupCatalog, then completion: @escaping BackupCalls.Completion<[UInt8]>
   ) {
     let size: Int = catalog.objects[object] ?? 0
     calls.ask(.read(object.name), bytes: size) { (answer: Result<[UInt8], BackupError>) in
-      // rclone takes an S3 object that it may not get for an empty folder, and succeeds.
+      // If rclone lacks the permission to get an S3 object, it treats the name as an empty folder and succeeds with no
+      // bytes. That must be reported as a store error, or an intact object would count as damaged.
       guard size > 0, (try? answer.get())?.isEmpty == true else { return completion(answer) }
-      completion(
-        .failure(
-          BackupError("the store lists \(object.name), but does not return it: check the right to get objects", .store))
-      )
+      let problem: String = "the store lists \(object.name), but does not return it: check the right to get objects"
+      completion(.failure(BackupError(problem, kind: .store)))
     }
   }
 
-  /// Reads a segment, and remembers whether it is intact.
-  func prove(
+  /// Reads and decodes an object that has the format of a `LogSegment`, and records whether it is intact or damaged.
+  func readSegment(
     _ object: BackupObject, in catalog: BackupCatalog, then completion: @escaping BackupCalls.Completion<LogSegment>
   ) {
     read(object, in: catalog) { [self] answer in
       do throws(BackupError) {
         let segment: LogSegment = try LogSegment(object, stored: try answer.get())
-        proofs[object] = Proof(origin: segment.origin, tail: object.isLog ? Array(segment.bytes.suffix(256)) : [])
+        let lastLogBytes: [UInt8] = object.isLog ? Array(segment.bytes.suffix(256)) : []
+        intactObjects[object] = IntactObject(origin: segment.origin, lastLogBytes: lastLogBytes)
         completion(.success(segment))
       } catch {
         if error.kind == .damage { noteDamage(object, in: catalog) }
@@ -93,13 +120,13 @@ package final class KnownBackupStore {
     }
   }
 
-  /// Reads the parts of a snapshot, and remembers those that are damaged.
-  func proveParts(
+  /// Reads the data parts of a snapshot and checks their checksums. A part that fails the check is recorded as damaged.
+  func verifyParts(
     of snapshot: BackupObject, in catalog: BackupCatalog, then completion: @escaping (BackupError?) -> Void
   ) {
     calls.forEach(
       snapshot.pieces.dropLast(), width: 2,
-      { [self] part, done in
+      body: { [self] part, done in
         read(part, in: catalog) { [self] answer in
           calls.compute { () throws(BackupError) -> Int in
             try part.unpack(try answer.get()).count
@@ -112,19 +139,20 @@ package final class KnownBackupStore {
   }
 
   func noteDamage(_ object: BackupObject, in catalog: BackupCatalog) {
-    damaged[object] = catalog.objects[object]
-    proofs[object] = nil
+    damagedSizes[object] = catalog.objects[object]
+    intactObjects[object] = nil
   }
 
-  /// A `part` for a segment that no other upload has had.
+  /// Returns the `BackupObject.part` number for a new segment. The number encodes `form`, and differs from that of
+  /// every earlier segment of this process, so that a retried upload never overwrites an existing object.
   func newPart(_ form: BackupObject.Form) -> Int64 {
-    serial += 1
-    return 4 * serial + form.rawValue
+    segmentSerial += 1
+    return 4 * segmentSerial + form.rawValue
   }
 
-  func write(_ object: BackupObject, _ segment: LogSegment, then completion: @escaping (BackupError?) -> Void) {
+  func write(_ object: BackupObject, segment: LogSegment, then completion: @escaping (BackupError?) -> Void) {
     write(object, packed: object.pack(segment.contents)) { [self, origin = segment.origin] error in
-      if error == nil { proofs[object] = Proof(origin: origin) }
+      if error == nil { intactObjects[object] = IntactObject(origin: origin) }
       completion(error)
     }
   }
@@ -132,10 +160,10 @@ package final class KnownBackupStore {
   func write(_ object: BackupObject, packed: [UInt8], then completion: @escaping (BackupError?) -> Void) {
     calls.ask(.write(object.name, packed, beside: anchor), bytes: packed.count) {
       [self, size = packed.count] (answer: Result<Void, BackupError>) in
-      if answer.failure == nil { recent[object.name] = (size, calls.steady) }
+      if answer.failure == nil { recentChanges[object.name] = Change(size: size, completedAt: calls.steady) }
       if answer.failure?.kind == .moved {
-        recent = [:]
-        moves += 1
+        recentChanges = [:]
+        replacementCount += 1
       }
       completion(answer.failure)
     }
@@ -144,10 +172,10 @@ package final class KnownBackupStore {
   func remove(_ names: [String], then completion: @escaping (BackupError?) -> Void) {
     calls.forEach(
       names,
-      { [self] name, done in
+      body: { [self] name, done in
         if anchor == name { anchor = nil }
         calls.ask(.remove(name)) { [self] (answer: Result<Void, BackupError>) in
-          if answer.failure == nil { recent[name] = (nil, calls.steady) }
+          if answer.failure == nil { recentChanges[name] = Change(size: nil, completedAt: calls.steady) }
           done(answer.failure)
         }
       }, then: completion)

@@ -1,45 +1,51 @@
-/// Lists the store and reads a small object now and then, while the node does not lead. Otherwise a wrong key or a
-/// missing right would show only after a failover. A listing alone succeeds with any key if the names are not
-/// encrypted.
+/// Checks periodically that a node that does not lead can access the backup store.
+///
+/// Without this check, a wrong encryption key or a missing permission would only be discovered after a failover. The
+/// probe lists the store and also reads a small object, because a listing succeeds with any key if the object names are
+/// not encrypted. Only the thread that steps the `BackupMachine` uses this class.
 final class StoreProbe {
-  private let place: KnownBackupStore
-  private var calls: BackupCalls { place.calls }
-  private var attempts: Attempts = Attempts(pauseMax: 60_000)
-  private var isAsking: Bool = false
-  /// The object that is being read.
+  private let store: KnownBackupStore
+  private var calls: BackupCalls { store.calls }
+  private var retries: RetrySchedule = RetrySchedule(pauseMax: 60_000)
+  private var isProbing: Bool = false
+  /// The object that the probe is currently reading, if any.
   private(set) var sample: BackupObject?
 
-  /// Most nodes that will lead do so by then, and list the store anyway.
+  /// Milliseconds before the first probe. A node that is about to become the leader usually does so within this time,
+  /// and then needs no probe, because its takeover lists the store.
   private static let firstDelay: Int64 = 3000
+  /// Milliseconds between successful probes.
   private static let period: Int64 = 600_000
-  /// Any key fits an empty store, so look again when the leader has written to it.
+  /// Milliseconds between probes while the store has no object to read. An empty store cannot reveal a wrong key, so
+  /// the probe repeats soon, when the leader has probably uploaded something.
   private static let periodWhileEmpty: Int64 = 15_000
-  /// One object may be a cut upload, so others are tried after it.
+  /// How many objects one probe tries to read. A single unreadable object may just be a truncated upload.
   private static let samplesMax: Int = 3
   private static let sampleBytesMax: Int = 64 << 10
 
-  init(_ place: KnownBackupStore) {
-    self.place = place
+  init(_ store: KnownBackupStore) {
+    self.store = store
     postpone()
   }
 
-  var error: BackupError? { attempts.error }
+  var error: BackupError? { retries.error }
 
-  /// The node leads, so its writer reports on the store.
-  func postpone() { attempts.note(nil, at: calls.steady, nextAfter: Self.firstDelay) }
+  /// Clears the probe's error and delays the next probe. A leader calls this at each step, because its own uploads
+  /// already reveal problems with the store.
+  func postpone() { retries.record(nil, at: calls.steady, nextAfter: Self.firstDelay) }
 
   func step() {
-    guard !isAsking, attempts.isDue(at: calls.steady) else { return }
-    isAsking = true
+    guard !isProbing, retries.isDue(at: calls.steady) else { return }
+    isProbing = true
     list { [self] (listing: [String: Int]) in
       let catalog: BackupCatalog = BackupCatalog(listing)
-      if catalog.hasSnapshot { place.hasHadSnapshot = true }
+      if catalog.hasSnapshot { store.hasHadSnapshot = true }
       read(Self.samples(in: catalog), in: catalog, failures: [:])
     }
   }
 
-  /// The last pieces of snapshots come first, because the leader keeps them longest. Then newer objects precede older
-  /// ones.
+  /// Chooses the small objects that the probe tries to read. The last pieces of snapshots come first, because the
+  /// leader keeps those objects longest. Apart from that, newer objects come before older objects.
   private static func samples(in catalog: BackupCatalog) -> ArraySlice<BackupObject> {
     func rank(_ object: BackupObject) -> (Int, Int64, Int64, String) {
       (object.kind == .snapshot ? 1 : 0, object.lastTime, object.part, object.kind.rawValue)
@@ -48,13 +54,13 @@ final class StoreProbe {
     return small.sorted { rank($0) > rank($1) }.prefix(samplesMax)
   }
 
-  /// Stops at the first intact object.
+  /// Reads the samples one after another. The probe succeeds as soon as one sample is intact.
   private func read(
     _ samples: ArraySlice<BackupObject>, in catalog: BackupCatalog, failures: [BackupObject: BackupError]
   ) {
     sample = samples.first
     guard let object = samples.first else { return confirm(failures, in: catalog) }
-    place.read(object, in: catalog) { [self] (answer: Result<[UInt8], BackupError>) in
+    store.read(object, in: catalog) { [self] (answer: Result<[UInt8], BackupError>) in
       do throws(BackupError) {
         _ = try object.unpack(try answer.get())
         finish(nil, nextAfter: Self.period)
@@ -66,20 +72,19 @@ final class StoreProbe {
     }
   }
 
-  /// A failure only counts if its object is still listed with the same size. Otherwise the leader has removed it, or
-  /// was writing it.
+  /// Lists the store again to decide whether the failed reads indicate a real problem. A failed read counts only if the
+  /// object is still listed with the same size. Otherwise the leader has removed the object, or was still uploading it.
   private func confirm(_ failures: [BackupObject: BackupError], in catalog: BackupCatalog) {
     guard !failures.isEmpty else { return finish(nil, nextAfter: Self.periodWhileEmpty) }
     list { [self] (listing: [String: Int]) in
       let unchanged: BackupObject? = Self.samples(in: catalog).first { listing[$0.name] == catalog.objects[$0] }
       guard let unchanged, let cause = failures[unchanged] else { return finish(nil, nextAfter: Self.periodWhileEmpty) }
-      finish(
-        BackupError("its objects cannot be read. If they are encrypted, check the key. The cause: \(cause)", cause.kind)
-      )
+      let problem: String = "its objects cannot be read. If they are encrypted, check the key. The cause: \(cause)"
+      finish(BackupError(problem, kind: cause.kind))
     }
   }
 
-  /// A failure ends the attempt.
+  /// Lists the store. If the listing fails, the probe ends with that error, and `completion` is not called.
   private func list(then completion: @escaping ([String: Int]) -> Void) {
     calls.ask(.list, bytes: 1_500_000) { [self] (answer: Result<[String: Int], BackupError>) in
       switch answer {
@@ -90,8 +95,8 @@ final class StoreProbe {
   }
 
   private func finish(_ error: BackupError?, nextAfter period: Int64 = 0) {
-    isAsking = false
+    isProbing = false
     sample = nil
-    attempts.note(error, at: calls.steady, nextAfter: period)
+    retries.record(error, at: calls.steady, nextAfter: period)
   }
 }

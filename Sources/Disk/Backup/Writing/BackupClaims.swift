@@ -1,105 +1,128 @@
-/// What a node's files have of a backup. It is kept beside them, since their replication ids do not reach back far
-/// enough, and since restored data have none.
+/// Records which writes of a backup are also contained in a node's data files.
+///
+/// A node may only take over a backup if it has all of the backup's writes. Replication IDs cannot always prove that:
+/// the files remember too few earlier IDs, and restored data have no ID. The node therefore keeps *claims* in a text
+/// file beside its data files. Each claim refers to one *run*, which is a period in which one node wrote the backup.
 ///
 ///     <source>
 ///     claims
 ///     <timeline> <generation> <end, or "open"> <replication id> …
 ///
-/// Format 3 has only the first line, which claims every run of that source.
+/// In the older format 3, the file has only the first line, which claims every run of that source.
 package struct BackupClaims: Hashable, Sendable {
-  /// The node has the writes of a run up to `end`.
+  /// States that the node has the writes of one run, up to the log offset `end`.
   struct Claim: Hashable, Sendable {
     var timeline: String
     var generation: Int64
-    /// nil while the node writes that run. The next start sees how much of it has reached the files.
+    /// The log offset up to which the node has the run's writes, or nil while the claim is *open* because the node
+    /// itself writes the run. The node's next start closes the claim at the offset that its data files have reached.
     var end: Int64?
-    /// The names under which the node's log has the run's offsets.
-    var histories: [String]
+    /// The replication IDs under which the node's log uses the same offsets as the run.
+    var replids: [String]
 
-    static let anyRun: Claim = Claim(timeline: "*", generation: 0, end: nil, histories: [])
+    /// The claim that a file in format 3 implies. It matches every run of the source.
+    static let wildcard: Claim = Claim(timeline: "*", generation: 0, end: nil, replids: [])
 
-    func names(_ run: BackupObject.Run) -> Bool {
-      timeline == "*" || (timeline, generation) == (run.timeline, run.generation)
+    var isWildcard: Bool { timeline == "*" }
+
+    func matches(_ run: BackupObject.Run) -> Bool {
+      isWildcard || (timeline, generation) == (run.timeline, run.generation)
     }
-    func isOpen(for loaded: Position) -> Bool { end == nil && (histories.contains(loaded.replid) || timeline == "*") }
+
+    /// Returns whether the claim is still open, and applies to the replication history of the loaded data.
+    func isOpen(for loaded: Position) -> Bool {
+      guard end == nil else { return false }
+      return replids.contains(loaded.replid) || isWildcard
+    }
   }
 
-  /// Where the data that a node has loaded end.
+  /// The replication ID and the log offset at which the data that a node has loaded from its files end.
   package typealias Position = (replid: String, offset: Int64)
 
+  /// The name under which the backup stores this node's or cluster's objects, or nil if no backup is claimed.
   package private(set) var source: String?
   private var claims: [Claim] = []
 
   package init() {}
 
-  /// For a node that was restored while the backup ended with `tip`. Whoever asks for an earlier moment gives up the
-  /// writes after it.
+  /// Creates the claims of a node that was restored from a backup whose last object was `tip`. The node claims all
+  /// writes up to `tip` even if an earlier time was restored, because the operator has then chosen to discard the later
+  /// writes.
   package init(restoredAt tip: BackupObject) {
     source = tip.run.source
-    claims = [Claim(timeline: tip.run.timeline, generation: tip.run.generation, end: tip.end, histories: [])]
+    claims = [Claim(timeline: tip.run.timeline, generation: tip.run.generation, end: tip.end, replids: [])]
   }
 
-  /// Lines that cannot be read claim nothing.
+  /// Parses the text of a claims file. Malformed lines are skipped.
   package init(text: String) {
     let lines: [Substring] = text.split(separator: "\n")
-    guard let first = lines.first, first.count == 16, first.allSatisfy(\.isHexDigit) else { return }
+    guard let first = lines.first else { return }
+    guard first.count == 16, first.allSatisfy(\.isHexDigit) else { return }
     source = String(first)
-    if text == first { claims = [.anyRun] }
+    if text == first { claims = [.wildcard] }
     for words in lines.dropFirst(2).map({ $0.split(separator: " ") }) where words.count >= 3 {
-      guard let generation = Int64(words[1]), words[2] == "open" || Int64(words[2]) != nil else { continue }
+      let end: Int64? = Int64(words[2])
+      let hasValidEnd: Bool = words[2] == "open" || end != nil
+      guard let generation = Int64(words[1]), hasValidEnd else { continue }
       claims.append(
-        Claim(
-          timeline: String(words[0]), generation: generation, end: Int64(words[2]),
-          histories: words[3...].map(String.init)))
+        Claim(timeline: String(words[0]), generation: generation, end: end, replids: words[3...].map(String.init)))
     }
   }
 
   package var text: String {
     let lines: [String] = claims.map {
-      ([$0.timeline, "\($0.generation)", $0.end.map { "\($0)" } ?? "open"] + $0.histories).joined(separator: " ")
+      ([$0.timeline, "\($0.generation)", $0.end.map { "\($0)" } ?? "open"] + $0.replids).joined(separator: " ")
     }
     return ([source ?? "-", "claims"] + lines).joined(separator: "\n") + "\n"
   }
 
-  /// Whether these files have written the backup, so that it is worth asking `areOutdated`.
+  /// Returns whether the node was writing the backup from the loaded data before it restarted. Only then can the backup
+  /// be ahead of the node's files, so only then is it worth listing the store for `areOutdated`.
   package func haveWritten(_ loaded: Position) -> Bool {
-    claims.contains { $0.isOpen(for: loaded) && $0.timeline != "*" }
+    claims.contains { $0.isOpen(for: loaded) && !$0.isWildcard }
   }
 
-  /// Whether the backup has writes of this node that never reached its files.
+  /// Returns whether the backup contains writes that this node uploaded, but that never reached the node's own files.
   package func areOutdated(_ loaded: Position, by catalog: BackupCatalog) -> Bool {
     guard let tip = catalog.newest?.tip, tip.end > loaded.offset else { return false }
     return claims.contains { $0.isOpen(for: loaded) && $0.timeline == tip.run.timeline }
   }
 
-  /// Call this at each start that restores nothing.
+  /// Closes the open claims at the offset that the node has loaded from its files, and drops the claims that the files
+  /// do not support. Call this at every start of the node at which no backup is restored.
   ///
-  /// - Parameter loaded: nil if the files do not say
+  /// - Parameter loaded: Where the loaded data end, or nil if the files do not record a replication position.
   package mutating func close(at loaded: Position?, hasFiles: Bool) {
     claims = claims.compactMap { claim in
       guard claim.end == nil else { return hasFiles ? claim : nil }
       guard let loaded, claim.isOpen(for: loaded) else { return nil }
-      return Claim(
-        timeline: claim.timeline, generation: claim.generation, end: loaded.offset, histories: [loaded.replid])
+      return Claim(timeline: claim.timeline, generation: claim.generation, end: loaded.offset, replids: [loaded.replid])
     }
   }
 
-  /// The claim that covers all writes up to `tip`.
+  /// Returns the latest closed claim that covers all writes of the backup up to its last object `tip`, if there is one.
   func claim(to tip: BackupObject) -> Claim? {
-    tip.run.source == source ? claims.last { $0.names(tip.run) && $0.end ?? -1 >= tip.end } : nil
+    guard tip.run.source == source else { return nil }
+    return claims.last { $0.matches(tip.run) && ($0.end ?? -1) >= tip.end }
   }
 
-  /// Another node has gone on writing that run.
-  mutating func giveUp(_ run: BackupObject.Run) { claims.removeAll { $0.end != nil && $0.names(run) } }
+  /// Drops the closed claims on `run`. Call this when another node turns out to be still writing that run.
+  mutating func giveUp(_ run: BackupObject.Run) { claims.removeAll { $0.end != nil && $0.matches(run) } }
 
-  /// A few earlier claims stay: the run may never write anything, or its place may turn out to be an empty mount point.
-  mutating func open(_ run: BackupObject.Run, after predecessor: BackupObject.Run?, histories: [String]) {
+  /// Adds an open claim for a run that this node is about to write.
+  ///
+  /// The claims on `predecessor` and the three most recent claims are kept, because the node may need them again: the
+  /// new run may never upload anything, or its store may turn out to be an empty mount point instead of the real
+  /// backup.
+  mutating func open(_ run: BackupObject.Run, after predecessor: BackupObject.Run?, replids: [String]) {
     if source != run.source { claims = [] }
     source = run.source
-    let latest: ArraySlice<Claim> = claims.suffix(3).filter { $0.timeline != "*" }[...]
-    claims = claims.filter { claim in predecessor.map(claim.names) ?? (claim.timeline == "*") || latest.contains(claim)
+    let recent: [Claim] = claims.suffix(3).filter { !$0.isWildcard }
+    claims = claims.filter { claim in
+      let coversPredecessor: Bool = predecessor.map(claim.matches) ?? claim.isWildcard
+      return coversPredecessor || recent.contains(claim)
     }
     claims.append(
-      Claim(timeline: run.timeline, generation: run.generation, end: nil, histories: histories.filter { !$0.isEmpty }))
+      Claim(timeline: run.timeline, generation: run.generation, end: nil, replids: replids.filter { !$0.isEmpty }))
   }
 }

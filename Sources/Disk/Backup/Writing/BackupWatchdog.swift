@@ -1,34 +1,40 @@
-/// Notices that nothing steps the `BackupMachine` any more. The machine reports its own failures, but a thread that
-/// hangs reports nothing, and its last status would stand for ever. So the node's ticks, on another thread, judge it.
+/// Detects that the thread that steps the `BackupMachine` is stuck.
+///
+/// The machine reports its own failures, but a thread that hangs reports nothing, so its last status would remain in
+/// INFO forever. The node's periodic tick runs on another thread, and uses this watchdog to measure the time since the
+/// machine's last step. The watchdog is part of the `BackupJournal`, and is guarded by the node's lock.
 package struct BackupWatchdog: Sendable {
-  /// The milliseconds since the last step; nil before the first one, when the status promises nothing yet.
-  private var silence: Int64?
+  /// The time since the machine's last step. It is nil before the first step, when no alarm is needed, because the
+  /// status does not yet claim that the backup works.
+  private var millisecondsSinceStep: Int64?
   private var tickedAt: Int64?
   private var hasAlarmed: Bool = false
 
-  /// A longer gap between ticks means that the whole node stood still, as during a long script.
+  /// The most time that a single tick adds to `millisecondsSinceStep`. A longer gap between ticks means that the whole
+  /// node was blocked, for example by a long script, which is not the fault of the backup's thread.
   private static let gapMillisecondsMax: Int64 = 1000
 
   package init() {}
 
-  /// The milliseconds since the last step, if the machine counts as stuck.
-  package var stall: Int64? { silence.flatMap { $0 > BackupMachine.lagMax ? $0 : nil } }
+  /// The milliseconds since the machine's last step if the machine counts as stuck, or nil otherwise.
+  package var stall: Int64? { millisecondsSinceStep.flatMap { $0 > BackupMachine.lagMax ? $0 : nil } }
 
   package var error: String? {
     stall == nil ? nil : "its thread has been stuck for more than \(BackupMachine.lagMax / 1000) seconds"
   }
 
-  package mutating func noteStep() { silence = 0 }
+  package mutating func noteStep() { millisecondsSinceStep = 0 }
 
-  /// Returns a line for the log when a stall begins or ends.
+  /// Advances the watchdog's time. Returns a message for the server log if a stall has just begun or ended.
   ///
-  /// - Parameter now: milliseconds of a monotonic clock
+  /// - Parameter now: The current time in milliseconds of a monotonic clock.
   package mutating func tick(now: Int64) -> String? {
     let gap: Int64 = min(now - (tickedAt ?? now), Self.gapMillisecondsMax)
     tickedAt = now
-    silence = silence.map { $0 + gap }
-    guard hasAlarmed != (stall != nil) else { return nil }
-    hasAlarmed.toggle()
+    millisecondsSinceStep = millisecondsSinceStep.map { $0 + gap }
+    let isStalled: Bool = stall != nil
+    guard hasAlarmed != isStalled else { return nil }
+    hasAlarmed = isStalled
     return error.map { "ALARM: the backup fails: \($0)" } ?? "The thread of the backup runs again"
   }
 }

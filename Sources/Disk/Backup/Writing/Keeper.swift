@@ -1,103 +1,146 @@
-/// The slow work of one run: snapshots, verification, removing what is old, and merging short segments. Old snapshots
-/// are only removed after the newest one has been verified. A step that fails does not keep the later ones from making
-/// room.
+/// Does the slow maintenance of the backup, for the duration of one run (see `BackupSession`).
+///
+/// The keeper writes snapshots, and performs a maintenance *round* about once a minute. A round lists the store,
+/// verifies the backup if that is due, removes obsolete objects, and merges short segments. Old snapshots are only
+/// removed after the newest snapshot has been verified. If one stage of a round fails, the later stages still run, so
+/// that they can free space in a full store.
+///
+/// Only the thread that steps the `BackupMachine` uses this class.
 final class Keeper {
+  /// A successful trial restore of the backup's latest state.
+  struct Verification {
+    /// The snapshot from which the trial restore started.
+    let snapshot: BackupObject
+    /// When the verification finished, in milliseconds of the monotonic clock.
+    let steadyTime: Int64
+    /// When the verification finished, in milliseconds since 1970.
+    let wallTime: Int64
+  }
+
   private let node: any BackupNode
-  private let place: KnownBackupStore
+  private let store: KnownBackupStore
   private let session: BackupSession
   private let plants: BackupPlants
-  private var snapshots: Attempts = Attempts(pauseMax: 600_000)
-  private var rounds: Attempts = Attempts(pauseMax: 60_000)
+  private var snapshotRetries: RetrySchedule = RetrySchedule(pauseMax: 600_000)
+  private var roundRetries: RetrySchedule = RetrySchedule(pauseMax: 60_000)
   private var needsSnapshot: Bool
-  /// Its calls keep it alive.
+  /// The snapshot upload in progress. The reference is weak because the writer's pending requests keep the writer
+  /// alive.
   private weak var snapshotWriter: SnapshotWriter?
-  private var isTidying: Bool = false
-  private var reader: BackupReader?
-  /// The snapshot that the last verification began with, and its times.
-  private(set) var verified: (snapshot: BackupObject, steady: Int64, wall: Int64)?
-  /// The rules and the offset of the last round.
-  private var last: (rules: BackupRules, cursor: Int64)
+  private var isInRound: Bool = false
+  /// The reader of the verification in progress, if any.
+  private var verificationReader: BackupReader?
+  /// The most recent verification, or nil if it failed or none has finished yet.
+  private(set) var lastVerification: Verification?
+  /// The backup settings when the last round or snapshot began. When the settings change, a round begins at once.
+  private var lastRules: BackupRules
+  /// The offset up to which the log had been uploaded when the last round began.
+  private var cursorAtLastRound: Int64
+  /// The total size of this node's backup in the store, as of the last round.
   private(set) var byteCount: Int = 0
-  private var watchDueAt: Int64
-  /// `Shipper.changeEnd`. The pings after it do not justify another snapshot.
+  /// The steady time at which `checkStore` is next due, or `Int64.max` while its listing is in flight.
+  private var storeCheckDueAt: Int64
+  /// The log offset after the last segment that may change data, copied from `Shipper.changeEnd`. The log after this
+  /// offset holds only pings and messages, which do not justify a new snapshot.
   var changeEnd: Int64 = 0
 
-  /// The store is listed at least this often, unless the run is dormant.
-  private static let watchPeriod: Int64 = 20_000
+  /// Milliseconds between listings of the store, unless the run `isDormant`.
+  private static let storeCheckPeriod: Int64 = 20_000
   private static let roundPeriod: Int64 = 60_000
   private static let dormantRoundPeriod: Int64 = 600_000
-  /// A new snapshot is worthwhile after this much log, or eight times the last snapshot if that is more.
+  /// A new snapshot is due when the log since the last snapshot exceeds both this many bytes and eight times the stored
+  /// size of that snapshot.
   private static let logBytesMax: Int64 = 256 << 20
-  /// With less free memory, a verification waits for a later round.
+  /// If the process has less free memory than this, a running verification is canceled, and a later round tries again.
   private static let freeBytesMin: Int = 32 << 20
 
-  init(_ node: any BackupNode, _ place: KnownBackupStore, _ session: BackupSession, plants: BackupPlants) {
+  init(_ node: any BackupNode, store: KnownBackupStore, session: BackupSession, plants: BackupPlants) {
     self.node = node
-    self.place = place
+    self.store = store
     self.session = session
     self.plants = plants
     needsSnapshot = !session.hasSnapshot
-    last = (session.turn.rules, session.cursor)
-    watchDueAt = session.beganAt + Self.watchPeriod
+    lastRules = session.leadership.rules
+    cursorAtLastRound = session.cursor
+    storeCheckDueAt = session.beganAt + Self.storeCheckPeriod
   }
 
-  var error: BackupError? { (needsSnapshot ? snapshots.error : nil) ?? rounds.error }
+  var error: BackupError? { (needsSnapshot ? snapshotRetries.error : nil) ?? roundRetries.error }
   var isWritingSnapshot: Bool { snapshotWriter != nil }
-  private var steady: Int64 { place.calls.steady }
-  private var rules: BackupRules { session.turn.rules }
-  /// The run has rested long enough for its last uploads to be checked and merged.
-  private var isDormant: Bool { session.rest.map { steady - $0.beganAt > Self.roundPeriod } ?? false }
+  private var steady: Int64 { store.calls.steady }
+  private var rules: BackupRules { session.leadership.rules }
+  /// Whether the writer has been idle for longer than the normal interval between rounds. By then its last uploads have
+  /// been checked and merged, so the store can be listed much less often.
+  private var isDormant: Bool { session.idlePeriod.map { steady - $0.beganAt > Self.roundPeriod } ?? false }
+  private var isStoreCheckDue: Bool { steady >= storeCheckDueAt && !isDormant }
 
-  /// - Parameter isStopping: only the run's first snapshot is still written
+  /// Starts a snapshot, a round or a listing of the store if one is due.
+  ///
+  /// - Parameter isStopping: Whether the node is shutting down. The keeper then starts no new work, except for the
+  ///   timeline's first snapshot, without which the timeline could not be restored.
   func step(isStopping: Bool) {
-    if isStopping { cancel() } else if steady >= watchDueAt, !isDormant, !plants.has(.doesNotWatch) { watch() }
-    if reader != nil, session.turn.freeBytes < Self.freeBytesMin {
-      node.say("There is too little memory to verify the backup, so old snapshots stay. Add memory.", isWarning: true)
-      cancel()
+    if isStopping {
+      cancelVerification()
+    } else if isStoreCheckDue, !plants.has(.doesNotWatch) {
+      checkStore()
     }
-    guard !isWritingSnapshot, !isTidying || isStopping && !session.hasSnapshot else { return }
-    if rules != last.rules { snapshots.hurry() }
-    let growth: Int64 = rules.bytesMax > 0 ? min(Self.logBytesMax, Int64(rules.bytesMax / 4)) : Self.logBytesMax
-    if rules != last.rules || session.cursor - last.cursor > growth { rounds.hurry() }
-    if needsSnapshot, snapshots.isDue(at: steady), rules == last.rules || !session.hasSnapshot,
-      !isStopping || !session.hasSnapshot
-    {
-      last.rules = rules
+    if verificationReader != nil, session.leadership.freeBytes < Self.freeBytesMin {
+      node.say("There is too little memory to verify the backup, so old snapshots stay. Add memory.", isWarning: true)
+      cancelVerification()
+    }
+    guard !isWritingSnapshot else { return }
+    let isSnapshotUrgent: Bool = isStopping && !session.hasSnapshot
+    guard !isInRound || isSnapshotUrgent else { return }
+    let haveRulesChanged: Bool = rules != lastRules
+    if haveRulesChanged { snapshotRetries.makeDue() }
+    let growthMax: Int64 = rules.bytesMax > 0 ? min(Self.logBytesMax, Int64(rules.bytesMax / 4)) : Self.logBytesMax
+    if haveRulesChanged || session.cursor - cursorAtLastRound > growthMax { roundRetries.makeDue() }
+    let wantsSnapshot: Bool = needsSnapshot && snapshotRetries.isDue(at: steady)
+    // A timeline's first snapshot is never delayed. Any later snapshot is skipped during a shutdown, and waits until a
+    // round has applied changed settings.
+    let defersLaterSnapshots: Bool = haveRulesChanged || isStopping
+    let maySnapshot: Bool = !session.hasSnapshot || !defersLaterSnapshots
+    if wantsSnapshot, maySnapshot {
+      lastRules = rules
       writeSnapshot()
-    } else if rounds.isDue(at: steady), !isStopping {
+    } else if roundRetries.isDue(at: steady), !isStopping {
       beginRound()
     }
   }
 
   func releaseSnapshot() { snapshotWriter?.releaseSnapshot() }
 
-  /// Ends a verification.
-  func cancel() { reader.take()?.cancel() }
+  func cancelVerification() { verificationReader.take()?.cancel() }
 
-  /// Notices a successor or missing objects between rounds, and during a long one.
-  private func watch() {
-    watchDueAt = .max
-    place.survey { [self] answer in
-      watchDueAt = steady + Self.watchPeriod
+  /// Lists the store to detect that another node has taken over the backup, or that objects have disappeared. This
+  /// check runs between rounds, and also during a long round.
+  private func checkStore() {
+    storeCheckDueAt = .max
+    store.survey { [self] answer in
+      storeCheckDueAt = steady + Self.storeCheckPeriod
       guard case .success(let whole) = answer else { return }
-      session.confirm(whole, at: steady)
-      if let verified, plannedSnapshot(whole.only(session.run.source)) != verified.snapshot { rounds.hurry() }
+      session.confirmOwnership(in: whole, at: steady)
+      if let lastVerification, plannedSnapshot(whole.only(session.run.source)) != lastVerification.snapshot {
+        roundRetries.makeDue()
+      }
     }
   }
 
-  private var latest: RestoreTarget { RestoreTarget(now: session.turn.now, source: session.run.source) }
+  private var latestState: RestoreTarget { RestoreTarget(now: session.leadership.now, source: session.run.source) }
+
+  /// Returns the snapshot from which a restore of the latest state would start, or nil if that restore is impossible.
   private func plannedSnapshot(_ catalog: BackupCatalog) -> BackupObject? {
-    (try? RestorePlan(catalog, latest))?.snapshot
+    (try? RestorePlan(catalog, target: latestState))?.snapshot
   }
 
-  // MARK: snapshots
+  // MARK: Snapshots
 
   private func writeSnapshot() {
-    guard let snapshot = node.beginSnapshot(), node.turn()?.number == session.turn.number else { return }
-    let writer: SnapshotWriter = SnapshotWriter(snapshot, place, session) { [self] answer in
+    guard let snapshot = node.beginSnapshot(), node.leadership()?.number == session.leadership.number else { return }
+    let writer: SnapshotWriter = SnapshotWriter(snapshot, store: store, session: session) { [self] answer in
       snapshotWriter = nil
-      snapshots.note(answer.failure, at: steady)
-      rounds.hurry()
+      snapshotRetries.record(answer.failure, at: steady)
+      roundRetries.makeDue()
       guard case .success(let written?) = answer else { return }
       needsSnapshot = false
       session.hasSnapshot = true
@@ -107,36 +150,43 @@ final class Keeper {
     snapshotWriter = writer
   }
 
+  /// Returns whether the data have changed since the newest snapshot, and a new snapshot is worthwhile: because the log
+  /// has grown long, the snapshot is old, or the backup exceeds its size limit.
   private func isSnapshotDue(_ catalog: BackupCatalog) -> Bool {
     guard let newest = catalog.newest?.snapshots.last, min(session.cursor, changeEnd) > newest.start else {
       return false
     }
     let size: Int = newest.pieces.reduce(0) { $0 &+ (catalog.objects[$1] ?? 0) }
-    let age: Int64 = rules.keepMilliseconds > 0 ? min(86_400_000, rules.keepMilliseconds / 2) : 86_400_000
-    return session.cursor - newest.start > max(Self.logBytesMax, 8 &* Int64(size))
-      || session.turn.now - newest.firstTime > age
-      || rules.bytesMax > 0 && catalog.byteCount > max(rules.bytesMax, size &+ size / 2)
+    let ageMax: Int64 = rules.keepMilliseconds > 0 ? min(86_400_000, rules.keepMilliseconds / 2) : 86_400_000
+    let isLogLong: Bool = session.cursor - newest.start > max(Self.logBytesMax, 8 &* Int64(size))
+    let isSnapshotOld: Bool = session.leadership.now - newest.firstTime > ageMax
+    if isLogLong || isSnapshotOld { return true }
+    return rules.bytesMax > 0 && catalog.byteCount > max(rules.bytesMax, size &+ size / 2)
   }
 
-  // MARK: rounds
+  // MARK: Maintenance rounds
 
   private func beginRound() {
-    isTidying = true
-    last = (rules, session.cursor)
+    isInRound = true
+    lastRules = rules
+    cursorAtLastRound = session.cursor
     survey { [self] catalog in
-      verifyIfDue(catalog) { [self] doubt, hasRead in
-        // Verification may have found damage, and may have taken long.
-        if hasRead { survey { [self] in tidy($0, doubt) } } else { tidy(catalog, doubt) }
+      verifyIfDue(catalog) { [self] verificationError, hasRead in
+        guard hasRead else { return removeObsolete(in: catalog, earlierError: verificationError) }
+        // The verification may have found damaged objects and may have taken long, so the store is listed again.
+        survey { [self] in removeObsolete(in: $0, earlierError: verificationError) }
       }
     }
   }
 
+  /// Lists the store, and passes the catalog of this node's backup to `next`. If the listing fails or the run has
+  /// ended, this ends the round instead.
   private func survey(then next: @escaping (BackupCatalog) -> Void) {
-    place.survey { [self] answer in
+    store.survey { [self] answer in
       guard case .success(let whole) = answer else { return endRound(answer.failure) }
-      session.confirm(whole, at: steady)
+      session.confirmOwnership(in: whole, at: steady)
       guard session.isActive else { return endRound(nil) }
-      if watchDueAt != .max { watchDueAt = steady + Self.watchPeriod }
+      if storeCheckDueAt != .max { storeCheckDueAt = steady + Self.storeCheckPeriod }
       let catalog: BackupCatalog = whole.only(session.run.source)
       byteCount = catalog.byteCount
       next(catalog)
@@ -144,33 +194,38 @@ final class Keeper {
   }
 
   private func endRound(_ error: BackupError?) {
-    isTidying = false
+    isInRound = false
     let limits: [Int64] = [rules.keepMilliseconds / 4, rules.verifyMilliseconds].filter { $0 > 0 }
-    rounds.note(
-      error, at: steady,
-      nextAfter: max(1000, limits.reduce(isDormant ? Self.dormantRoundPeriod : Self.roundPeriod, min)))
+    let period: Int64 = limits.reduce(isDormant ? Self.dormantRoundPeriod : Self.roundPeriod, min)
+    roundRetries.record(error, at: steady, nextAfter: max(1000, period))
   }
 
-  /// If the latest state cannot be restored, another snapshot is written.
+  /// Returns whether the last verification started from the snapshot `planned`, and is recent enough to still count.
+  private func isVerificationCurrent(for planned: BackupObject?) -> Bool {
+    guard let lastVerification, lastVerification.snapshot == planned else { return false }
+    return rules.verifyMilliseconds == 0 || steady - lastVerification.steadyTime < rules.verifyMilliseconds
+  }
+
+  /// Verifies the backup with a trial restore of its latest state, unless the last verification is still current. If
+  /// the latest state cannot be restored, a new snapshot is scheduled.
+  ///
+  /// - Parameter next: Receives the verification's error, and whether a trial restore took place. It is not called if
+  ///   the verification is canceled, which ends the round.
   private func verifyIfDue(
-    _ catalog: BackupCatalog, then next: @escaping (_ doubt: BackupError?, _ hasRead: Bool) -> Void
+    _ catalog: BackupCatalog, then next: @escaping (_ error: BackupError?, _ hasRead: Bool) -> Void
   ) {
     let planned: BackupObject? = plannedSnapshot(catalog)
-    let isFresh: Bool =
-      verified.map {
-        $0.snapshot == planned && (rules.verifyMilliseconds == 0 || steady - $0.steady < rules.verifyMilliseconds)
-      } ?? false
-    guard !isFresh, catalog.newest != nil, !plants.has(.removesUnverified) else { return next(nil, false) }
+    let isDue: Bool = !isVerificationCurrent(for: planned) && catalog.newest != nil
+    guard isDue, !plants.has(.removesUnverified) else { return next(nil, false) }
     let check: any RestoreSink = node.beginCheck()
-    let width: Int = session.turn.freeBytes < 8 * Self.freeBytesMin ? 1 : 4
-    reader = BackupReader(
-      place, latest, width: width, into: plants.has(.verifiesSnapshotOnly) ? SnapshotOnly(check: check) : check
-    ) {
-      [self] answer in
-      guard reader.take() != nil else { return endRound(nil) }
+    let sink: any RestoreSink = plants.has(.verifiesSnapshotOnly) ? SnapshotOnly(check: check) : check
+    let width: Int = session.leadership.freeBytes < 8 * Self.freeBytesMin ? 1 : 4
+    verificationReader = BackupReader(store, target: latestState, width: width, into: sink) { [self] answer in
+      guard verificationReader.take() != nil else { return endRound(nil) }
       switch answer {
       case .success(let outcome):
-        verified = (outcome.plan.snapshot, steady, session.turn.now)
+        lastVerification = Verification(
+          snapshot: outcome.plan.snapshot, steadyTime: steady, wallTime: session.leadership.now)
         if let planned, outcome.plan.snapshot.firstTime < planned.firstTime {
           node.say(
             "The backup's newest snapshot is damaged. An earlier one makes up for it, and a new one follows.",
@@ -179,59 +234,70 @@ final class Keeper {
         }
         next(nil, true)
       case .failure(let error):
-        verified = nil
+        lastVerification = nil
         if error.kind != .store { needsSnapshot = true }
-        next(error.kind == .store ? error : BackupError("it cannot be restored: \(error)", error.kind), true)
+        next(error.kind == .store ? error : BackupError("it cannot be restored: \(error)", kind: error.kind), true)
       }
     }
   }
 
-  /// A step of the clock begins a new run. So the clock has been steady for as long as the run has lasted.
+  /// Whether the run has lasted long enough (at most ten minutes) to trust the wall clock for removing expired objects.
+  /// A jump of the clock would have begun a new run, so the clock has not jumped for as long as this run has lasted.
   private var isSettled: Bool {
     steady - session.beganAt >= (rules.keepMilliseconds > 0 ? min(600_000, rules.keepMilliseconds / 4) : 600_000)
   }
 
-  private func tidy(_ catalog: BackupCatalog, _ doubt: BackupError?) {
-    let now: Int64 = session.turn.now
-    let expires: Bool = rules.keepMilliseconds > 0 && (isSettled || plants.has(.trustsClock))
+  /// Decides which of the objects beyond the age and size limits can be removed safely, and finishes the round.
+  ///
+  /// - Parameter earlierError: The error of the round's verification, which is reported when the round ends.
+  private func removeObsolete(in catalog: BackupCatalog, earlierError: BackupError?) {
+    let now: Int64 = session.leadership.now
+    let trustsClock: Bool = isSettled || plants.has(.trustsClock)
+    let removesByAge: Bool = rules.keepMilliseconds > 0 && trustsClock
     let (old, base): ([BackupObject], BackupObject?) = catalog.obsolete(
-      oldest: expires ? now - rules.keepMilliseconds : .min, present: now + 600_000, bytesMax: rules.bytesMax,
+      oldest: removesByAge ? now - rules.keepMilliseconds : .min, present: now + 600_000, bytesMax: rules.bytesMax,
       plants: plants)
-    if plants.has(.removesUnverified) { return remove(old, from: catalog, doubt) }
-    guard let newest = verified?.snapshot, newest == catalog.newest?.snapshots.last else {
-      return remove([], from: catalog, doubt)
+    if plants.has(.removesUnverified) { return finishRound(removing: old, from: catalog, earlierError: earlierError) }
+    guard let newest = lastVerification?.snapshot, newest == catalog.newest?.snapshots.last else {
+      return finishRound(removing: [], from: catalog, earlierError: earlierError)
     }
-    let spoiled: [BackupObject] = catalog.spoiled(after: newest)
-    guard let base, base != newest, old.contains(where: { $0.kind == .snapshot }) else {
-      return remove(old + spoiled, from: catalog, doubt)
+    let damaged: [BackupObject] = catalog.damagedSnapshots(after: newest)
+    let removesSnapshots: Bool = old.contains { $0.kind == .snapshot }
+    guard removesSnapshots, let base, base != newest else {
+      return finishRound(removing: old + damaged, from: catalog, earlierError: earlierError)
     }
-    // An earlier snapshot could still make up for damage in this one.
-    place.proveParts(of: base, in: catalog) { [self] error in
-      remove(error == nil ? old + spoiled : [], from: catalog, error?.kind == .store ? error : doubt)
+    // `base` is about to become the oldest snapshot, and the verification did not read it. If `base` is damaged, the
+    // earlier snapshots are the only way to restore its period, so it is checked before they are removed.
+    store.verifyParts(of: base, in: catalog) { [self] error in
+      finishRound(
+        removing: error == nil ? old + damaged : [], from: catalog,
+        earlierError: error?.kind == .store ? error : earlierError)
     }
   }
 
-  private func remove(_ obsolete: [BackupObject], from catalog: BackupCatalog, _ doubt: BackupError?) {
+  /// Removes `obsolete` and the catalog's leftovers, merges short segments, and ends the round with its first error.
+  private func finishRound(removing obsolete: [BackupObject], from catalog: BackupCatalog, earlierError: BackupError?) {
     guard session.isActive else { return endRound(nil) }
     let leftovers: [String] = catalog.leftovers(for: session.run, isSettled: isSettled)
-    // Snapshots go first, so that an interrupted removal leaves no incomplete one.
-    place.remove(obsolete.filter { $0.kind == .snapshot }.map(\.name)) { [self] refusal in
-      let names: [String] = refusal == nil ? obsolete.filter { $0.kind != .snapshot }.map(\.name) : []
+    // The pieces that mark snapshots as complete are removed first. An interrupted removal then cannot leave a snapshot
+    // that is marked as complete, but lacks some of its parts.
+    store.remove(obsolete.filter { $0.kind == .snapshot }.map(\.name)) { [self] snapshotRemovalError in
+      let names: [String] = snapshotRemovalError == nil ? obsolete.filter { $0.kind != .snapshot }.map(\.name) : []
       let known: Set<String> = Set(names)
-      place.remove(names + leftovers.filter { !known.contains($0) }) { [self] failure in
-        if !obsolete.isEmpty, failure == nil { snapshots.hurry() }
-        let rest: BackupCatalog = catalog.without(obsolete)
-        byteCount = rest.byteCount
-        if session.hasSnapshot, isSnapshotDue(rest) { needsSnapshot = true }
-        SegmentMerger(place: place, session: session, catalog: rest, plants: plants).run { [self] in
-          endRound(doubt ?? refusal ?? failure ?? $0)
+      store.remove(names + leftovers.filter { !known.contains($0) }) { [self] removalError in
+        if !obsolete.isEmpty, removalError == nil { snapshotRetries.makeDue() }
+        let remaining: BackupCatalog = catalog.without(obsolete)
+        byteCount = remaining.byteCount
+        if session.hasSnapshot, isSnapshotDue(remaining) { needsSnapshot = true }
+        SegmentMerger(store: store, session: session, catalog: remaining, plants: plants).run { [self] mergeError in
+          endRound(earlierError ?? snapshotRemovalError ?? removalError ?? mergeError)
         }
       }
     }
   }
 }
 
-/// For the planted bug.
+/// Implements the planted bug `verifiesSnapshotOnly`: passes the snapshot on to `check`, and drops the log.
 private struct SnapshotOnly: RestoreSink {
   let check: any RestoreSink
 

@@ -1,25 +1,38 @@
-/// A period in which the data do not change, and the writer uploads nothing.
+/// A period in which the node's data do not change, and the backup's writer uploads nothing.
 ///
-///     writer                                   store                  another node
-///     writes a resting heartbeat and a token ──▶
-///     reads the token every few seconds      ──▶
-///                                                ◀── removes the token, and waits
-///     cannot read it: lists, and beats again ──▶ ──▶ sees that the writer is alive
+/// An active writer uploads heartbeats, from which other nodes see that it is alive. An idle writer saves those
+/// uploads. It leaves a small *token* object in the store instead, and polls that object. A node that wants to take
+/// over the backup removes the token. If the writer is still alive, it notices the removal and uploads a heartbeat.
 ///
-/// The same read notices a lost mount or a failing store, and costs much less than an upload or a listing. Earlier
-/// releases ignore the token, and take the heartbeat for an ordinary one.
-final class Rest {
+///     writer                                         store      another node
+///     uploads an idle heartbeat and a token      ──▶
+///     reads the token every few seconds          ──▶
+///                                                           ◀── removes the token, and waits
+///     fails to read the token, lists the store,
+///     and uploads a heartbeat                    ──▶        ──▶ sees that the writer is alive
+///
+/// Reading the token also detects an unmounted volume or a failing store, and costs much less than an upload or a
+/// listing. Earlier releases of Tern ignore the token, and treat the idle heartbeat as an ordinary heartbeat.
+///
+/// Only the thread that steps the `BackupMachine` uses this class.
+final class IdlePeriod {
+  /// The heartbeat that announced this idle period.
   let heartbeat: BackupObject
+  /// The steady time at which the idle period began.
   let beganAt: Int64
+  /// Whether a read of the token has failed, which means that the writer must end the idle period.
   private(set) var hasLostToken: Bool = false
   private var readDueAt: Int64
 
-  /// A rest begins this long after the last change.
+  /// The writer goes idle this many milliseconds after the last change to the data.
   static let delay: Int64 = 8000
-  /// Time for a writer to miss its token, list the store, and upload a heartbeat.
+  /// How many milliseconds another node waits after it has removed the token. That is enough time for a live writer to
+  /// notice the removal, list the store, and upload a heartbeat.
   static let wakeTimeout: Int64 = 15_000
-  /// This many bytes of pings and messages end a rest. A successor needs them in its log to continue the timeline.
+  /// The idle period ends when this many bytes of pings and Pub/Sub messages have accumulated in the log without being
+  /// uploaded. The amount is limited because a successor can only continue the timeline if it still has those bytes.
   static let idleBytesMax: Int64 = 64 << 10
+  /// Milliseconds between reads of the token.
   private static let readPeriod: Int64 = 4000
 
   init(after heartbeat: BackupObject, steady: Int64) {
@@ -30,11 +43,12 @@ final class Rest {
 
   func readTokenIfDue(_ calls: BackupCalls) {
     guard calls.steady >= readDueAt else { return }
-    let next: Int64 = calls.steady + Self.readPeriod
+    let nextReadAt: Int64 = calls.steady + Self.readPeriod
     readDueAt = .max
     calls.ask(.read(heartbeat.token.name)) { [self] (answer: Result<[UInt8], BackupError>) in
-      readDueAt = next
-      // A store may answer with no bytes for a missing object.
+      readDueAt = nextReadAt
+      // The token's contents are checked, because some stores return zero bytes instead of an error for a missing
+      // object.
       if (try? heartbeat.token.unpack(answer.get())) == nil { hasLostToken = true }
     }
   }

@@ -1,55 +1,59 @@
-/// Replaces many short segments with one. The short ones stay until the next round, so that no listing can miss both.
+/// Merges many short log segments into one longer segment, to limit the number of objects in the store.
+///
+/// The `Keeper` runs the merger once in each maintenance round. The short segments are only removed in the round after
+/// the merge. If they were removed at once, a concurrent listing could miss both them and the merged segment.
 struct SegmentMerger {
-  let place: KnownBackupStore
+  let store: KnownBackupStore
   let session: BackupSession
   let catalog: BackupCatalog
   let plants: BackupPlants
 
-  /// After a long failure, the rest waits for later rounds.
+  /// The most groups of segments that one round merges. A larger backlog, as after a long outage, is spread over
+  /// several rounds.
   private static let groupsMax: Int = 16
 
   func run(then completion: @escaping (BackupError?) -> Void) {
-    place.calls.forEach(catalog.covered, width: 1, removeParts) { failure in
-      let groups: [[BackupObject]] = Array(catalog.mergeable(now: session.turn.now).prefix(Self.groupsMax))
-      place.calls.forEach(groups, width: 1, merge) { completion(failure ?? $0) }
+    store.calls.forEach(catalog.covered, width: 1, body: removeCoveredSegments) { failure in
+      let groups: [[BackupObject]] = Array(catalog.mergeable(now: session.leadership.now).prefix(Self.groupsMax))
+      store.calls.forEach(groups, width: 1, body: merge) { completion(failure ?? $0) }
     }
   }
 
-  private func removeParts(
-    _ group: (cover: BackupObject, parts: [BackupObject]), _ done: @escaping (BackupError?) -> Void
+  /// Removes the segments that `group.cover` makes redundant, provided that `group.cover` is intact.
+  private func removeCoveredSegments(
+    _ group: (cover: BackupObject, parts: [BackupObject]), then done: @escaping (BackupError?) -> Void
   ) {
-    guard place.proofs[group.cover] == nil, !plants.has(.trustsCover) else {
-      return place.remove(group.parts.map(\.name), then: done)
+    guard store.intactObjects[group.cover] == nil, !plants.has(.trustsCover) else {
+      return store.remove(group.parts.map(\.name), then: done)
     }
-    place.prove(group.cover, in: catalog) { answer in
+    store.readSegment(group.cover, in: catalog) { answer in
       if let error = answer.failure {
         done(error.kind == .damage ? nil : error)
       } else {
-        place.remove(group.parts.map(\.name), then: done)
+        store.remove(group.parts.map(\.name), then: done)
       }
     }
   }
 
-  /// A damaged segment is left as it is. The next round then finds the gap, if there is one.
-  private func merge(_ group: [BackupObject], _ done: @escaping (BackupError?) -> Void) {
+  /// Reads the segments in `group`, and uploads them as one segment. If a segment is damaged, the group is skipped
+  /// without an error. The next maintenance round then detects whether the damage leaves a gap in the log.
+  private func merge(_ group: [BackupObject], then done: @escaping (BackupError?) -> Void) {
     var segments: [BackupObject: LogSegment] = [:]
-    place.calls.forEach(group) { object, done in
-      place.prove(object, in: catalog) { answer in
+    store.calls.forEach(group) { object, done in
+      store.readSegment(object, in: catalog) { answer in
         segments[object] = try? answer.get()
         done(answer.failure)
       }
     } then: { error in
+      if let error { return done(error.kind == .damage ? nil : error) }
+      guard session.isActive else { return done(nil) }
       let parts: [LogSegment] = group.compactMap { segments[$0] }
-      guard error == nil, session.isActive, let first = group.first, let last = group.last,
-        let origin = parts.last?.origin
-      else {
-        return done(error?.kind == .damage ? nil : error)
-      }
+      guard let first = group.first, let last = group.last, let origin = parts.last?.origin else { return done(nil) }
       let merged: BackupObject = BackupObject(
-        first.run, last.kind, offsets: (first.start, last.end), times: (first.firstTime, last.lastTime),
-        part: place.newPart(.merged))
-      place.write(
-        merged, LogSegment(origin: origin, marks: parts.flatMap(\.marks), bytes: parts.flatMap(\.bytes)), then: done)
+        first.run, kind: last.kind, offsets: (first.start, last.end), times: (first.firstTime, last.lastTime),
+        part: store.newPart(.merged))
+      let segment: LogSegment = LogSegment(origin: origin, marks: parts.flatMap(\.marks), bytes: parts.flatMap(\.bytes))
+      store.write(merged, segment: segment, then: done)
     }
   }
 }
