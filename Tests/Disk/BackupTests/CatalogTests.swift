@@ -20,7 +20,7 @@ import Testing
   private func snapshot(_ text: String, at offset: Int64, second: Int64, _ run: BackupObject.Run) throws -> BackupObject
   {
     var object: BackupObject = BackupObject(
-      run, .part, offsets: (offset, offset), times: (second * 1000, second * 1000))
+      run, kind: .part, offsets: (offset, offset), times: (second * 1000, second * 1000))
     try store.write(object.name, object.pack(Array(text.utf8)))
     (object.kind, object.part) = (.snapshot, 1)
     try store.write(object.name, object.pack(LogSegment(origin: origin, marks: [], bytes: Array("|".utf8)).contents))
@@ -38,7 +38,8 @@ import Testing
     let count: Int64 = Int64(text.count)
     let marks: [LogMark] = (0..<count).map { LogMark(offset: offset + $0 + 1, time: (second + $0) * 1000) }
     let object: BackupObject = BackupObject(
-      run, kind, offsets: (offset, offset + count), times: (second * 1000, (second + count - 1) * 1000), part: part)
+      run, kind: kind, offsets: (offset, offset + count), times: (second * 1000, (second + count - 1) * 1000),
+      part: part)
     try store.write(
       object.name, object.pack(LogSegment(origin: origin, marks: marks, bytes: Array(text.utf8)).contents))
     return object
@@ -46,7 +47,7 @@ import Testing
 
   private func heartbeat(at offset: Int64, second: Int64, part: Int64 = 0) throws {
     let object = BackupObject(
-      run(), .heartbeat, offsets: (offset, offset), times: (second * 1000, second * 1000), part: part)
+      run(), kind: .heartbeat, offsets: (offset, offset), times: (second * 1000, second * 1000), part: part)
     try store.write(object.name, object.pack(LogSegment(origin: origin, marks: [], bytes: []).contents))
   }
 
@@ -185,7 +186,7 @@ import Testing
   @Test func `a transaction is restored whole or not at all, however many segments it has`() throws {
     try snapshot("A", at: 0, second: 10, run())
     let open = BackupObject(
-      run(), .log, offsets: (0, 2), times: (12_000, 12_000), part: BackupObject.Form.open.rawValue)
+      run(), kind: .log, offsets: (0, 2), times: (12_000, 12_000), part: BackupObject.Form.open.rawValue)
     try store.write(open.name, open.pack(LogSegment(origin: origin, marks: [], bytes: Array("xx".utf8)).contents))
     #expect(restore() == "A|")
     try log("xa", at: 2, second: 12, run())
@@ -219,7 +220,7 @@ import Testing
     var random = SplitMix64(seed: 5)
     for _ in 0..<2000 {
       let time = Int64.random(in: 0..<250_000_000_000_000, using: &random)
-      let object = BackupObject(run(), .log, offsets: (0, time), times: (time, time))
+      let object = BackupObject(run(), kind: .log, offsets: (0, time), times: (time, time))
       #expect(BackupObject(name: object.name) == object)
       var name = Array(object.name.utf8)
       name[Int.random(in: name.indices, using: &random)] = UInt8.random(in: 32..<127, using: &random)

@@ -49,10 +49,10 @@ import Testing
   func `a moment within a rest is unconfirmed until the writer stops`(hasQuorum: Bool) throws {
     let scene = IdleScene(hasQuorum: hasQuorum)
     let target = RestoreTarget(moment: scene.now - 10_000, now: scene.now)
-    #expect(try RestorePlan(scene.store.catalog(), target).unconfirmedAfter != nil)
+    #expect(try RestorePlan(scene.store.catalog(), target: target).unconfirmedAfter != nil)
     scene.stop()
     scene.wait(seconds: 2)
-    #expect(try RestorePlan(scene.store.catalog(), target).unconfirmedAfter == nil)
+    #expect(try RestorePlan(scene.store.catalog(), target: target).unconfirmedAfter == nil)
   }
 
   @Test func `a new leader continues the timeline, with the pings of the rest`() {

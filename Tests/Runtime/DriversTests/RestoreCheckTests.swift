@@ -6,7 +6,7 @@ import Testing
 
 @Suite struct RestoreCheckTests {
   private let object = BackupObject(
-    .init(source: "s", timeline: "t", generation: 1, epoch: 0, fork: 0), .log, offsets: (0, 1), times: (1, 1))
+    .init(source: "s", timeline: "t", generation: 1, epoch: 0, fork: 0), kind: .log, offsets: (0, 1), times: (1, 1))
 
   /// An RDB file without keys and without a checksum.
   private let snapshot = Array("REDIS0010".utf8) + [0xFF] + [UInt8](repeating: 0, count: 8)

@@ -68,7 +68,7 @@ final class BackupJudge {
   func check(owner: ModelNode?) {
     let store = world.store.copy
     let catalog = store.catalog()
-    if catalog.newest?.tip?.isResting == true { restedAt = world.time }
+    if catalog.newest?.tip?.beginsIdlePeriod == true { restedAt = world.time }
     if let deletedAt {
       // A resting writer only lists the store when it tidies up.
       let pause = restedAt >= deletedAt - 5000 ? world.rules.keepMilliseconds / 4 : 0

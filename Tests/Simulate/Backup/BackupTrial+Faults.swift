@@ -68,7 +68,7 @@ extension BackupTrial {
     let (calls, sink, floor) = (BackupCalls(steady: world.time), Restored(), judge.floor)
     let expected = floor.prefix { world.time - judge.writes[$0].time > 90_000 }
     world.readers.append(calls)
-    _ = BackupReader(KnownBackupStore(calls), RestoreTarget(now: .max), into: sink) { [self] answer in
+    _ = BackupReader(KnownBackupStore(calls), target: RestoreTarget(now: .max), into: sink) { [self] answer in
       world.readers.removeAll { $0 === calls }
       if case .failure(let error) = answer { return judge.report("reading: \(error)") }
       let state = judge.state(of: sink)

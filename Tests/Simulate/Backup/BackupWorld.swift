@@ -109,7 +109,9 @@ final class BackupWorld {
         }
       if isProbe {
         machine.calls.answer(
-          id, weather == .failing ? .failure(BackupError("the store fails", .store)) : request.perform(on: store))
+          id,
+          with: weather == .failing
+            ? .failure(BackupError("the store fails", kind: .store)) : request.perform(on: store))
         continue
       }
       let delay: Int64 =
@@ -126,7 +128,7 @@ final class BackupWorld {
         after(min(delay, 3000) / 2) { [unowned self] in
           guard node.machine === machine else { return }
           machine.calls.advance(to: time)
-          machine.calls.answer(id, answer)
+          machine.calls.answer(id, with: answer)
           step(node)
         }
       }
@@ -145,7 +147,7 @@ final class BackupWorld {
   private func perform(_ request: BackupRequest, for node: ModelNode) -> BackupRequest.Answer {
     if case .compute = request { return request.perform(on: store) }
     if let mountPoint = node.mountPoint { return request.perform(on: mountPoint) }
-    let failure = BackupRequest.Answer.failure(BackupError("the store fails", .store))
+    let failure = BackupRequest.Answer.failure(BackupError("the store fails", kind: .store))
     if weather == .failing, chance(50) { return failure }
     store.listingDelay = listsLate ? number(0...2000) : 0
     store.cut = weather == .cutting && chance(50) ? Double(number(0...99)) / 100 : nil
@@ -177,7 +179,7 @@ final class BackupWorld {
     for (id, request) in calls.takeRequests() {
       let delay: Int64 = if case .read = request { number(100...4000) } else { number(1...100) }
       after(delay) { [unowned self] in
-        calls.answer(id, request.perform(on: store))
+        calls.answer(id, with: request.perform(on: store))
         serve(calls)
       }
     }

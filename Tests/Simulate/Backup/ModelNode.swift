@@ -61,7 +61,7 @@ final class ModelNode: BackupNode {
     claimsFile = claims.text
     record = BackupJournal()
     mark()
-    machine = BackupMachine(self, claims, seed: world.random.next(), steady: world.time, plants: world.plants)
+    machine = BackupMachine(self, claims: claims, seed: world.random.next(), steady: world.time, plants: world.plants)
   }
 
   func kill() {
@@ -89,13 +89,13 @@ final class ModelNode: BackupNode {
 
   // MARK: BackupNode
 
-  func turn() -> BackupLeadership? {
+  func leadership() -> BackupLeadership? {
     guard isLeading else { return nil }
     if !record.hasMarks { mark() }
     var rules = world.rules
     rules.replaces = replaces
     let origin = BackupOrigin(replid: data.replid, cluster: epoch > 0 ? "c105c105c105c105" : "-")
-    var turn = BackupLeadership(number: record.turn, origin: origin, logEnd: logEnd, now: now, rules: rules)
+    var turn = BackupLeadership(number: record.leadershipNumber, origin: origin, logEnd: logEnd, now: now, rules: rules)
     (turn.epoch, turn.committed, turn.formerReplid) = (epoch, committed, former?.replid ?? "")
     turn.affordsSnapshot = affordsSnapshot
     turn.freeBytes = freeBytes
@@ -114,7 +114,7 @@ final class ModelNode: BackupNode {
     log.first == UInt8(ascii: ".") && log.allSatisfy { ".;".utf8.contains($0) }
   }
 
-  func relation(to tip: BackupObject, _ origin: BackupOrigin) -> BackupRelation {
+  func relation(to tip: BackupObject, origin: BackupOrigin) -> BackupRelation {
     let isCurrent = epoch > 0 ? origin.cluster != "-" : origin.replid == data.replid
     guard let end = isCurrent ? logEnd : former?.replid == origin.replid ? former?.end : nil else { return .unrelated }
     return tip.end > end || tip.run.epoch > epoch ? .behind : tip.end >= logStart ? .continues : .ahead

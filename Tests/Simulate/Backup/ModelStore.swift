@@ -76,7 +76,7 @@ package final class ModelStore: ObjectStore, @unchecked Sendable {
     while true {
       if let result { return result }
       let requests = calls.takeRequests()
-      for (id, request) in requests { calls.answer(id, request.perform(on: self)) }
+      for (id, request) in requests { calls.answer(id, with: request.perform(on: self)) }
       if requests.isEmpty { calls.advance(to: calls.steady + 500) }
     }
   }
@@ -87,7 +87,7 @@ package final class ModelStore: ObjectStore, @unchecked Sendable {
 
   package func restore(_ target: RestoreTarget) -> Result<Restored, BackupError> {
     let sink = Restored()
-    return run { _ = BackupReader($0, target, into: sink, then: $1) }.map {
+    return run { _ = BackupReader($0, target: target, into: sink, then: $1) }.map {
       sink.outcome = $0
       return sink
     }

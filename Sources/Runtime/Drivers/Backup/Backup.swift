@@ -23,7 +23,7 @@ final class Backup: Sendable {
     core { $0.startBackup(clock: core.now) }
     return BackgroundThread.run { [self] in
       let machine: BackupMachine = BackupMachine(
-        HostedBackupNode(core, file, index), claims, seed: UInt64.random(in: 0 ... .max),
+        HostedBackupNode(core, file, index), claims: claims, seed: UInt64.random(in: 0 ... .max),
         steady: FileClock.monotonicMilliseconds)
       var deadline: Int64 = .max
       while machine.calls.steady < deadline {

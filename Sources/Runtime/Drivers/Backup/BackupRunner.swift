@@ -25,11 +25,11 @@ package final class BackupRunner: Sendable {
       let isRunning: Bool = BackgroundThread.run(yields: yields && isLong) { [store, answers] in
         answers.post((id, request.perform(on: store)))
       }
-      if !isRunning { answers.post((id, .failure(BackupError("the system has no more threads", .store)))) }
+      if !isRunning { answers.post((id, .failure(BackupError("the system has no more threads", kind: .store)))) }
     }
     let arrived: [(id: Int, answer: BackupRequest.Answer)?] = answers.wait(milliseconds: 100)
     calls.advance(to: FileClock.monotonicMilliseconds)
-    for case let (id, answer)? in arrived { calls.answer(id, answer) }
+    for case let (id, answer)? in arrived { calls.answer(id, with: answer) }
   }
 
   func wake() { answers.post(nil) }
@@ -57,7 +57,7 @@ package final class BackupRunner: Sendable {
     let startedAt: Int64 = FileClock.monotonicMilliseconds
     var (movedAt, saidAt): (Int64, Int64) = (0, -2000)
     let outcome: BackupReader.Outcome = try run(limit: nil) {
-      reader = BackupReader($0, target, into: sink, then: $1)
+      reader = BackupReader($0, target: target, into: sink, then: $1)
     } meanwhile: {
       let elapsed: Int64 = FileClock.monotonicMilliseconds - startedAt
       guard elapsed - movedAt >= 100, let (done, total) = reader?.progress else { return }
@@ -91,7 +91,7 @@ package final class BackupRunner: Sendable {
     while true {
       if let result { return try result.get() }
       guard isCancelled?.isUp != true else { throw BackupError("the server was stopped") }
-      guard calls.steady < deadline else { throw BackupError("the store does not answer", .store) }
+      guard calls.steady < deadline else { throw BackupError("the store does not answer", kind: .store) }
       serve(calls, yields: false)
       meanwhile()
     }

@@ -15,7 +15,7 @@ final class HostedBackupNode: BackupNode {
     self.index = index
   }
 
-  func turn() -> BackupLeadership? {
+  func leadership() -> BackupLeadership? {
     core.get(nil) { (node: NodeCore) -> BackupLeadership? in
       // Both clocks are read under the lock. Otherwise the wait for a long script would look like a step of the wall
       // clock.
@@ -27,7 +27,7 @@ final class HostedBackupNode: BackupNode {
   }
 
   func journal<Value>(_ body: (inout BackupJournal) -> Value) -> Value? { core.get(nil) { .some(body(&$0.backup)) } }
-  func relation(to tip: BackupObject, _ origin: BackupOrigin) -> BackupRelation {
+  func relation(to tip: BackupObject, origin: BackupOrigin) -> BackupRelation {
     core.get(.unrelated) { BackupView($0).relation(to: tip, origin) }
   }
   func store(_ claims: BackupClaims) throws(BackupError) { try claimsFile.write(claims) }

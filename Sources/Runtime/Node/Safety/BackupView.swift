@@ -20,7 +20,7 @@ package struct BackupView {
     let origin: BackupOrigin = BackupOrigin(
       replid: "\(node.history.replid)", cluster: node.leads ? node.clusterID ?? "-" : "-")
     var turn: BackupLeadership = BackupLeadership(
-      number: node.backup.turn, origin: origin, logEnd: node.engine.log.endOffset, now: now, rules: rules)
+      number: node.backup.leadershipNumber, origin: origin, logEnd: node.engine.log.endOffset, now: now, rules: rules)
     turn.formerReplid = node.history.secondReplidOffset < 0 ? "" : "\(node.history.replid2)"
     turn.fullSyncs = node.downstream.fullSyncs
     let budget: MemoryBudget = node.memoryBudget
