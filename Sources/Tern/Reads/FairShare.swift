@@ -1,32 +1,35 @@
 internal import Synchronization
 
-/// Runs the work of one observer on the observers' threads, which all observers share fairly.
+/// The task executor of one observer. It runs the observer's jobs on the threads that all observers share, and divides
+/// the time of those threads fairly.
 ///
-/// This is self-clocked fair queuing. Each observer has a virtual time, which grows by the time that its jobs have run.
-/// The job that would end first by that clock runs next. So a cheap observer overtakes all expensive ones, and waits
-/// only for a thread to become free, while an expensive one still gets its share.
+/// The algorithm is self-clocked fair queuing. Each observer has a virtual time, which grows by the time for which its
+/// jobs have run. The job with the earliest expected end in virtual time runs next. So a cheap observer overtakes all
+/// expensive observers and waits only for a free thread, while an expensive observer still gets its share.
 ///
-/// `queue` guards the state of all shares. Times are nanoseconds.
+/// The mutex `queue` guards the state of all instances. Times are nanoseconds.
 final class FairShare: TaskExecutor, @unchecked Sendable {
   private struct Entry {
     let share: FairShare
     let job: UnownedJob
     let virtualStart: UInt64
-    /// The expected virtual end, and then the order of arrival.
+    /// The sort key: jobs run in the order of their expected end in virtual time, and ties in the order of arrival.
     let rank: (virtualEnd: UInt64, arrival: UInt64)
   }
 
-  /// The waiting jobs, as a binary heap with the least rank first.
+  /// The jobs that wait for a thread, as a binary min-heap ordered by rank.
   private struct Queue {
     private var entries: [Entry] = []
     var arrivals: UInt64 = 0
-    /// The latest virtual start of a job that has begun.
+    /// The queue's virtual clock: the greatest `virtualStart` of any job that has begun to run.
     var virtualNow: UInt64 = 0
 
     mutating func insert(_ entry: Entry) {
       entries.append(entry)
       var child: Int = entries.count - 1
-      while child > 0, case let parent = (child - 1) / 2, entries[child].rank < entries[parent].rank {
+      while child > 0 {
+        let parent: Int = (child - 1) / 2
+        guard entries[child].rank < entries[parent].rank else { break }
         entries.swapAt(child, parent)
         child = parent
       }
@@ -37,7 +40,8 @@ final class FairShare: TaskExecutor, @unchecked Sendable {
       entries.swapAt(0, entries.count - 1)
       let first: Entry? = entries.popLast()
       var parent: Int = 0
-      while case var child = 2 * parent + 1, child < entries.count {
+      while 2 * parent + 1 < entries.count {
+        var child: Int = 2 * parent + 1
         if child + 1 < entries.count, entries[child + 1].rank < entries[child].rank { child += 1 }
         guard entries[child].rank < entries[parent].rank else { break }
         entries.swapAt(child, parent)
@@ -49,9 +53,11 @@ final class FairShare: TaskExecutor, @unchecked Sendable {
 
   private static let queue: Mutex<Queue> = Mutex(Queue())
 
+  /// The virtual time at which this observer's latest job ended.
   private var virtualEnd: UInt64 = 0
-  /// Remembers long jobs for a while, since an observer has short ones between its runs. With the first value, a new
-  /// observer waits for the observers that are known to be cheap.
+  /// The estimated duration of this observer's next job. The estimate at most halves with each job, because an observer
+  /// has short jobs between its expensive runs. The initial millisecond ranks a new observer after the observers that
+  /// are known to be cheap.
   private var expectedDuration: UInt64 = 1_000_000
 
   func enqueue(_ job: consuming ExecutorJob) {

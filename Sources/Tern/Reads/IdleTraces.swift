@@ -1,12 +1,13 @@
 internal import Synchronization
 
-/// The traces that no read uses at the moment. A thread gets back the one that it used last, which is still in its
-/// processor's cache.
+/// A lock-free pool of the `ReadTrace` objects that no read is using. A thread usually gets back the trace that it used
+/// last, which is still in its processor's cache. Each slot is an atomic reference, so any thread may use the pool.
 struct IdleTraces: ~Copyable, @unchecked Sendable {
   private typealias Slot = Atomic<Unmanaged<ReadTrace>?>
 
   private static let slotCount: Int = 64
-  /// Gives each slot its own cache line.
+  /// The distance between two slots, in array elements. It puts each slot on its own cache line, so that threads do not
+  /// slow each other down.
   private static let stride: Int = 16
 
   private let slots: UnsafeMutablePointer<Slot> = .allocate(capacity: slotCount * stride)
@@ -19,27 +20,31 @@ struct IdleTraces: ~Copyable, @unchecked Sendable {
   }
 
   @inline(__always)
-  private func slot(of thread: UInt, _ attempt: Int) -> UnsafeMutablePointer<Slot> {
+  private func slot(of thread: UInt, attempt: Int) -> UnsafeMutablePointer<Slot> {
     let home = Int(truncatingIfNeeded: (UInt64(thread) &* 0x9E37_79B9_7F4A_7C15) &>> 58)
     return slots + ((home &+ attempt) & (Self.slotCount - 1)) &* Self.stride
   }
 
-  /// Falls back on the trace of another thread, so there are only as many as there were reads at one time.
+  /// Removes a trace from the pool, or returns nil if the pool is empty. If the thread's own slot is empty, it takes
+  /// another thread's trace, so the number of traces stays at the peak number of concurrent reads.
   func take(for thread: UInt) -> ReadTrace? {
-    for attempt in 0..<Self.slotCount where slot(of: thread, attempt).pointee.load(ordering: .relaxed) != nil {
-      if let found: Unmanaged<ReadTrace> = slot(of: thread, attempt).pointee.exchange(nil, ordering: .acquiring) {
+    for attempt in 0..<Self.slotCount {
+      let candidate: UnsafeMutablePointer<Slot> = slot(of: thread, attempt: attempt)
+      guard candidate.pointee.load(ordering: .relaxed) != nil else { continue }
+      if let found: Unmanaged<ReadTrace> = candidate.pointee.exchange(nil, ordering: .acquiring) {
         return found.takeRetainedValue()
       }
     }
     return nil
   }
 
+  /// Returns a trace to the pool, or releases the trace if all slots are full.
   func add(_ trace: ReadTrace, for thread: UInt) {
     let kept: Unmanaged<ReadTrace> = .passRetained(trace)
-    for attempt in 0..<Self.slotCount
-    where slot(of: thread, attempt).pointee.compareExchange(expected: nil, desired: kept, ordering: .releasing)
-      .exchanged
-    { return }
+    for attempt in 0..<Self.slotCount {
+      let candidate: UnsafeMutablePointer<Slot> = slot(of: thread, attempt: attempt)
+      if candidate.pointee.compareExchange(expected: nil, desired: kept, ordering: .releasing).exchanged { return }
+    }
     kept.release()
   }
 }

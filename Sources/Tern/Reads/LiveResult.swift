@@ -1,22 +1,22 @@
-/// The result of a read closure, and a new one whenever a committed change touches what it has read:
-/// ``TernKeyspace/observe(fileID:line:_:)``.
+/// An asynchronous sequence that delivers the result of a read closure, and then a new result whenever a committed
+/// change touches data that the closure has read. Create one with ``TernKeyspace/observe(fileID:line:_:)``.
 ///
-/// It reads this instance's data, never shows a part of a transaction, and delivers only states that no failover can
-/// undo, where writes wait for a quorum. It goes on through failovers and full syncs. The sequence ends when the node
-/// stops, and throws `CancellationError` when its task is cancelled.
+/// The closure reads this instance's data, and never sees part of a transaction. If writes wait for a quorum, the
+/// sequence delivers only states that no failover can undo. It continues through failovers and full syncs. It ends when
+/// the node stops, and throws `CancellationError` when its task is cancelled.
 ///
-/// Nothing is buffered: the closure runs when the consumer asks for the next result, so a slow consumer gets the latest
-/// one.
+/// Nothing is buffered: the closure runs when the consumer asks for the next result, so a slow consumer skips to the
+/// latest state.
 public struct LiveResult<Value: Sendable>: AsyncSequence, Sendable {
-  /// An error of the closure, or `CancellationError`; ``TernError/Code/moved`` after a mirror's switch;
-  /// ``TernError/Code/stale`` if there is no leader for the first result.
+  /// The sequence throws the closure's errors and `CancellationError`. It also throws ``TernError/Code/moved`` after a
+  /// mirror's switch, and ``TernError/Code/stale`` if the first result needs a leader and none is available.
   public typealias Failure = any Error
 
   fileprivate let host: (any RecordHost)?
   fileprivate let target: ReadTarget
   fileprivate let body: @Sendable (borrowing Reader) throws -> Value
   fileprivate var isSame: (@Sendable (Value, Value) -> Bool)?
-  /// How fresh the first result is.
+  /// The consistency that the first result must have.
   fileprivate let firstConsistency: ReadConsistency
 
   init(
@@ -29,14 +29,15 @@ public struct LiveResult<Value: Sendable>: AsyncSequence, Sendable {
     self.body = body
   }
 
-  /// Leaves out a result that equals the previous one. A change can touch a read without changing its result.
+  /// Returns a sequence that skips any result equal to the previous result. Duplicates occur because a change can touch
+  /// data that the closure has read without changing what it returns.
   public func removingDuplicates() -> LiveResult where Value: Equatable {
     var copy: LiveResult = self
     copy.isSame = { $0 == $1 }
     return copy
   }
 
-  /// Begins to observe at its first `next`, which returns the present result.
+  /// Creates an iterator. Observation begins with the first call of `next`, which returns the current result.
   public func makeAsyncIterator() -> AsyncIterator { AsyncIterator(source: self, observer: Observer(target)) }
 
   @concurrent
@@ -44,22 +45,25 @@ public struct LiveResult<Value: Sendable>: AsyncSequence, Sendable {
     guard let host else { throw TernError(.refused, "only a node or a simulated cluster can be observed") }
     var value: Value?
     while try await observer.next(on: host, { db, _ in value = .some(try body(db)) }) {
-      guard let previous, let new: Value = value, isSame?(previous, new) == true else { return value }
+      guard let previous, let new: Value = value else { return value }
+      let isDuplicate: Bool = isSame?(previous, new) == true
+      if !isDuplicate { return value }
     }
     return nil
   }
 
-  /// Delivers one result after the other.
+  /// The iterator that delivers the successive results of a ``LiveResult``.
   public struct AsyncIterator: AsyncIteratorProtocol {
     fileprivate let source: LiveResult
     fileprivate let observer: Observer
     fileprivate var previous: Value?
     fileprivate var hasCaughtUp: Bool = false
 
-    /// The next result; nil when the node has stopped.
+    /// Waits for the next result and returns it. Returns nil when the node has stopped.
     public mutating func next() async throws -> Value? { try await next(isolation: nil) }
 
-    /// As ``next()``, for a caller on an actor. The closure does not run there.
+    /// Waits for the next result like ``next()``, for a caller that is isolated to an actor. The observed closure does
+    /// not run on that actor.
     public mutating func next(isolation actor: isolated (any Actor)?) async throws -> Value? {
       if !hasCaughtUp { try await source.host?.catchUp(to: source.firstConsistency) }
       hasCaughtUp = true
@@ -74,10 +78,10 @@ public struct LiveResult<Value: Sendable>: AsyncSequence, Sendable {
 extension LiveResult.AsyncIterator: Sendable {}
 
 extension KeyspaceTransacting {
-  /// The result of a closure, and a new one whenever a committed change touches the keys or index ranges that it has
-  /// read.
+  /// Returns a sequence that delivers the result of a closure, and then a new result whenever a committed change
+  /// touches the keys or index ranges that the closure has read.
   ///
-  /// - Parameter body: runs on a snapshot, any number of times. The passing of time alone does not make it run.
+  /// - Parameter body: runs on a snapshot, any number of times. The passing of time alone does not make it run again.
   public func observe<Value: Sendable>(
     database: Int = 0, fileID: StaticString = #fileID, line: UInt = #line,
     _ body: @escaping @Sendable (borrowing Reader) throws -> Value

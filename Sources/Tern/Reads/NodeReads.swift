@@ -3,7 +3,8 @@ internal import TernDrivers
 internal import TernEngine
 internal import TernNode
 
-/// Drives the reads of a `Node`.
+/// Drives the reads of a real `Node`: it carries out the steps of each `ReadCall` with the node's lock, clock and
+/// connections. It has no mutable state of its own, so any thread may use it.
 final class NodeReads: ReadHost {
   let context: ReadContext
   let questions: SnapshotQuestions
@@ -12,13 +13,12 @@ final class NodeReads: ReadHost {
   private let commits: CommitState
   private let defaultLimit: ReadCall.Limit
 
-  init(_ host: NodeHost, _ commands: CommandRegistry, _ closures: SlowCallLog, _ profile: CallProfile, limit: Duration)
-  {
+  init(_ host: NodeHost, commands: CommandRegistry, closures: SlowCallLog, profile: CallProfile, limit: Duration) {
     self.host = host
     self.closures = closures
     commits = commands.commits.state
     defaultLimit = ReadCall.Limit(limit)
-    questions = SnapshotQuestions(host, commands.commits.gatherer)
+    questions = SnapshotQuestions(host, gatherer: commands.commits.gatherer)
     context = host.withCore {
       ReadContext($0, modules: host.modules, coder: commands.commits.coder, types: commands.types, profile: profile)
     }
@@ -33,7 +33,8 @@ final class NodeReads: ReadHost {
 
   func runClosure(for target: ReadTarget, _ body: (KeyTracker?) throws -> Void) throws {
     let site: CallSite = target.site
-    // The conditions of a collection's own queries may call the node.
+    // Registering the thread makes the node reject calls from inside the closure. Tern's own closures (line 0) are not
+    // registered, because the conditions of a collection's queries are allowed to call the node.
     let slot: Int? = site.line == 0 ? nil : host.gate.beginReading(HostThread.current)
     defer { host.gate.endReading(slot) }
     if target.followsSwitch { return try closures.checkingSlots(of: .closure(site), body) }
@@ -46,7 +47,8 @@ final class NodeReads: ReadHost {
     let thread: UInt = HostThread.current
     guard host.enterUnlessDeadlocked(on: thread) else { throw Node.deadlock }
     defer { host.exitCore() }
-    // The build of an index decodes records, with code of the program.
+    // Building an index decodes records, which runs the program's code under the lock. Recording the lock's holder lets
+    // the node detect it if that code calls the node again.
     host.holder.store(thread, ordering: .relaxed)
     defer { host.holder.store(0, ordering: .relaxed) }
     return try body(host.core, now)
@@ -62,15 +64,17 @@ final class NodeReads: ReadHost {
 
   // MARK: calls
 
-  func begin(_ consistency: ReadConsistency, within limit: Duration?, _ target: ReadTarget) -> ReadCall {
-    let usual: ReadCall.Limit? = if case .local = consistency { nil } else { defaultLimit }
+  func begin(_ consistency: ReadConsistency, within limit: Duration?, target: ReadTarget) -> ReadCall {
+    let fallback: ReadCall.Limit? = if case .local = consistency { nil } else { defaultLimit }
     return ReadCall(
-      consistency, within: limit.map(ReadCall.Limit.init) ?? usual, target, context, commits, now: steadyTime)
+      consistency, within: limit.map(ReadCall.Limit.init) ?? fallback, target: target, context: context,
+      commits: commits, now: steadyTime)
   }
 
-  /// A local read, which blocks its thread if it needs the lock.
+  /// Performs a read with the consistency `local` synchronously. It blocks the calling thread if it needs the node's
+  /// lock.
   func readNow(_ target: ReadTarget, _ body: (borrowing Reader) throws -> Void) throws {
-    var call = ReadCall(.local, within: nil, target, context, nil, now: 0)
+    var call = ReadCall(.local, within: nil, target: target, context: context, commits: nil, now: 0)
     while true {
       switch try call.next(at: 0) {
       case .run: try call.run(on: self, body)
@@ -80,18 +84,23 @@ final class NodeReads: ReadHost {
     }
   }
 
+  /// Carries out the remaining steps of `call` until the read is done, and suspends the task whenever the read must
+  /// wait.
   nonisolated(nonsending) func finish(_ call: inout ReadCall, on node: Node, _ body: (borrowing Reader) throws -> Void)
     async throws
   {
-    let place: CallSiteHandle? = context.place(of: call.target, thread: thread)
-    let began: Int = place == nil ? 0 : CallSiteHandle.now &- call.nanoseconds
+    let callSite: CallSiteHandle? = context.callSite(of: call.target, thread: thread)
+    let began: Int = callSite == nil ? 0 : CallSiteHandle.now &- call.nanoseconds
     defer {
-      // A read that has failed before its first run is a call, too.
-      if call.nanoseconds == 0 { place?.add(1, to: .calls) }
-      place?.noteEnd(since: began, running: call.nanoseconds)
+      // The profile normally counts a call when its closure first runs. A read that ended before any run must be
+      // counted here.
+      if call.nanoseconds == 0 { callSite?.add(1, to: .calls) }
+      callSite?.noteEnd(since: began, running: call.nanoseconds)
     }
     while node.isStarting {
-      do { try await node.awaitStart(until: end(of: call)) } catch {
+      do {
+        try await node.awaitStart(until: deadline(of: call))
+      } catch {
         try call.failed(error)
         if case .done = try call.next(at: steadyTime) { return }
       }
@@ -108,12 +117,15 @@ final class NodeReads: ReadHost {
       case .wait(let signal): await node.movement(signal)
       case .pause: try await node.clock.sleep(for: .milliseconds(ReadCall.pauseMilliseconds))
       case .visit:
-        do { try await node.whenUnlocked(until: end(of: call)) { try withNode { try call.visit($0, now: $1) } } } catch
-        {
+        do {
+          try await node.whenUnlocked(until: deadline(of: call)) { try withNode { try call.visit($0, now: $1) } }
+        } catch {
           try call.failed(error)
         }
       case .askPrimary:
-        do { call.take(try await LeaderPosition(askingFrom: node, within: .milliseconds(timeLeft(of: call)))) } catch {
+        do {
+          call.take(try await LeaderPosition(askingFrom: node, within: .milliseconds(timeLeft(of: call))))
+        } catch {
           try call.failed(error)
         }
       }
@@ -122,7 +134,7 @@ final class NodeReads: ReadHost {
 
   private func timeLeft(of call: ReadCall) -> Int64 { max(1, call.deadline - steadyTime) }
 
-  private func end(of call: ReadCall) -> ContinuousClock.Instant? {
+  private func deadline(of call: ReadCall) -> ContinuousClock.Instant? {
     call.deadline == .max ? nil : TaskClock(host.clock).after(.milliseconds(timeLeft(of: call)))
   }
 }

@@ -2,25 +2,35 @@ internal import TernEngine
 internal import TernIndex
 internal import TernNode
 
-/// The state of one consumer of a live result. Writers only mark its watch; all other work is the consumer's.
+/// Reruns a read closure for one consumer of a live result, whenever a change touches the closure's footprint: the keys
+/// and index ranges that it read last time. Writers only notify the observer's listener. All other work is done on the
+/// consumer's task.
 ///
 /// ```
-/// idle ── a change touches the footprint ──▶ run on the snapshot at P ──▶ watch the new footprint ── P is committed ──▶ deliver ──▶ idle
-///                                                  ▲──────────── a failover has undone P ────┘
+/// idle ── a change touches the footprint ──▶ run on the snapshot at position P ◀───┐
+///  ▲                                                      │                        │ a failover
+///  │                                                      ▼                        │ has undone P
+///  └── deliver ◀── P is committed ────────── listen for the new footprint ─────────┘
 /// ```
 ///
-/// A result need not wait for P if no uncommitted change touches its footprint.
+/// A result need not wait for the commit of P if no uncommitted change touches its footprint.
 ///
-/// One task uses it at a time, as its iterator cannot be shared.
+/// Only one task uses an observer at a time, because its iterator cannot be shared. The node's lock guards `listener`
+/// and `isRunRequested`.
 final class Observer: @unchecked Sendable {
-  /// - Parameter changed: the ids of the records that have changed since the last delivery; nil if anything else may
-  ///   have
+  /// The closure that an observer runs.
+  ///
+  /// - Parameter changed: the ids of the records that have changed since the last delivered result, or nil if the
+  ///   changes are not known that precisely
   typealias Body = (borrowing Reader, _ changed: ByteStrings?) throws -> Void
 
+  /// One execution of the closure, whose result has not been delivered yet.
   private struct Run {
-    /// Until the footprint is watched. The node logs its changes while it has a snapshot.
+    /// The snapshot that the closure read. It is kept until the listener has the new footprint, because the node keeps
+    /// logging its changes while a snapshot exists.
     var snapshot: PublishedSnapshot?
-    /// The result depends on the commit of this position.
+    /// The log position that must be committed before the result is delivered. nil if the closure read no uncommitted
+    /// data.
     let position: HistoryPosition?
     var report: ReadReport
   }
@@ -28,17 +38,19 @@ final class Observer: @unchecked Sendable {
   private enum Step {
     case run(ReadBasis, HistoryPosition, changed: ByteStrings?)
     case deliver((any Error)?)
-    /// Without the signal: for a moment.
+    /// Wait until the signal is set, or sleep briefly if there is no signal. If `asking` is set, first send that call
+    /// to the leader.
     case wait(WakeSignal?, asking: ProgramCall? = nil)
   }
 
   private let target: ReadTarget
-  let watch: FootprintListener = FootprintListener()
-  /// The node that has the watch.
+  let listener: FootprintListener = FootprintListener()
+  /// The node with which `listener` is registered. nil before the first run.
   private var reads: (any ReadHost)?
-  /// The changes that were taken from the watch have not led to a delivery.
+  /// Whether the last delivered result is out of date, or none has been delivered yet. This is set when changes are
+  /// taken from the listener, and cleared when a result is delivered.
   private var isOutdated: Bool = true
-  /// The closure must run even if nothing has changed. Used under the node's lock.
+  /// Whether the closure must run even if no data have changed. Guarded by the node's lock.
   private var isRunRequested: Bool = false
   private let share: FairShare = FairShare()
 
@@ -48,25 +60,26 @@ final class Observer: @unchecked Sendable {
     self.target = target
   }
 
-  deinit { leave() }
+  deinit { unregister() }
 
-  private func leave() {
+  private func unregister() {
     guard let reads: any ReadHost = reads.take() else { return }
-    reads.underLock { [watch, context = reads.context] core in
-      context.watches.remove(watch)
-      if context.watches.isEmpty { core.program.snapshots.changes.observer = nil }
+    reads.underLock { [listener, context = reads.context] core in
+      context.listeners.remove(listener)
+      if context.listeners.isEmpty { core.program.snapshots.changes.observer = nil }
     }
   }
 
-  /// Makes the present or the next call of `next` run its closure without a change. Any task may call this.
+  /// Makes the current or the next call of `next` run its closure even if no data have changed. Any task may call this.
   func requestRun(on reads: any ReadHost) {
     reads.underLock { [self] _ in
       isRunRequested = true
-      watch.wake.take()?()
+      listener.wake.take()?()
     }
   }
 
-  /// Returns when `body` has a new result that no failover can undo; false if the node has stopped.
+  /// Waits until `body` has produced a new result that no failover can undo, and returns true. Returns false if the
+  /// node has stopped.
   nonisolated(nonsending) func next(on host: any RecordHost, _ body: Body) async throws -> Bool {
     guard host is NodeRecordHost, SlotLocks.isTaskInPool else { return try await nextHere(on: host, body) }
     return try await withTaskExecutorPreference(share) { try await nextHere(on: host, body) }
@@ -78,9 +91,9 @@ final class Observer: @unchecked Sendable {
     while true {
       try Task.checkCancellation()
       let step: Step
-      do { step = try await host.whenUnlocked { try visit(try host.reads, &run) } } catch let error as TernError
-        where Self.passes(error)
-      {
+      do {
+        step = try await host.whenUnlocked { try visit(try host.reads, run: &run) }
+      } catch let error as TernError where Self.isTemporary(error) {
         step = .wait(nil)
       }
       switch step {
@@ -101,7 +114,8 @@ final class Observer: @unchecked Sendable {
     throws -> Run
   {
     let reads: any ReadHost = try Node.result(reads)
-    let report: ReadReport = reads.context.evaluate(basis.snapshot, target, ReadNeeds(footprint: true), on: reads, body)
+    let report: ReadReport = reads.context.evaluate(
+      basis.snapshot, target: target, needs: ReadNeeds(footprint: true), on: reads, body)
     var needsCommit: Bool = true
     if case .since(let mark) = basis.uncommitted, let footprint: ReadFootprint = report.footprint {
       needsCommit = footprint.isTouched(by: reads.context.changes.changes(from: mark, to: basis.snapshot.mark))
@@ -109,36 +123,41 @@ final class Observer: @unchecked Sendable {
     return Run(snapshot: basis.snapshot, position: needsCommit ? position : nil, report: report)
   }
 
-  /// The node starts, loads, or has lost its primary.
-  private static func passes(_ error: TernError) -> Bool {
+  /// Whether the observer should retry after this error: the node is starting, is loading its data, or has lost its
+  /// primary.
+  private static func isTemporary(_ error: TernError) -> Bool {
     [.notRunning, .loading, .refused, .unavailable].contains(error.code)
   }
 
-  private func visit(_ present: any ReadHost, _ run: inout Run?) throws -> Step {
-    let isNew: Bool = present !== reads
+  /// Takes the node's lock and decides the next step. If `current` is not the node that was observed so far, as after a
+  /// restart, the listener moves to it.
+  private func visit(_ current: any ReadHost, run: inout Run?) throws -> Step {
+    let isNew: Bool = current !== reads
     if isNew {
-      leave()
+      unregister()
       run = nil
       isOutdated = true
     }
-    return try present.withNode { core, now in
+    return try current.withNode { core, now in
       if isNew {
-        reads = present
-        present.context.watches.set(watch, ReadFootprint())
-        core.program.snapshots.changes.observer = present.context.watches.note
+        reads = current
+        current.context.listeners.set(listener, ReadFootprint())
+        core.program.snapshots.changes.observer = current.context.listeners.note
       }
       if let refusal: CommandError = core.hostRefusal(writes: false, now: now) { throw TernError(refusal) }
-      return conclude(&run, core, present.context) ?? begin(core)
+      return conclude(&run, on: core, context: current.context) ?? begin(core)
     }
   }
 
   // MARK: under the node's lock
 
+  /// Starts a run if the data have changed or a run was requested. Otherwise waits for the next change.
   private func begin(_ core: NodeCore) -> Step {
-    let ids: ByteStrings? = watch.takeChanges()
-    guard isOutdated || isRunRequested || ids?.count != 0 else {
+    let ids: ByteStrings? = listener.takeChanges()
+    let needsRun: Bool = isOutdated || isRunRequested || ids?.count != 0
+    guard needsRun else {
       let signal = WakeSignal()
-      watch.wake = { signal.set() }
+      listener.wake = { signal.set() }
       return .wait(signal)
     }
     isRunRequested = false
@@ -146,8 +165,9 @@ final class Observer: @unchecked Sendable {
     return .run(core.takePresent(), core.position, changed: isOutdated ? nil : ids)
   }
 
+  /// Gives the listener the footprint of the finished run, and decides whether to deliver its result or to wait.
   /// Returns nil if the closure has not run yet, or if a failover has rolled back the data that it read.
-  private func conclude(_ pending: inout Run?, _ core: NodeCore, _ context: ReadContext) -> Step? {
+  private func conclude(_ pending: inout Run?, on core: NodeCore, context: ReadContext) -> Step? {
     guard var run: Run = pending.take() else { return nil }
     let mark: ChangeLog.Mark? = run.snapshot.take()?.mark
     core.program.snapshots.releaseReturned()
@@ -155,12 +175,13 @@ final class Observer: @unchecked Sendable {
       core.engine.derived.build(steps: 1)
       return .wait(nil)
     }
-    if let mark, let footprint: ReadFootprint = run.report.footprint.take(), footprint != watch.footprint {
-      context.watches.set(watch, footprint)
-      // The watch has compared the changes since the snapshot with the former footprint.
-      _ = watch.takeChanges()
+    if let mark, let footprint: ReadFootprint = run.report.footprint.take(), footprint != listener.footprint {
+      context.listeners.set(listener, footprint)
+      // Changes made since the snapshot were compared with the old footprint. Discard those matches, and compare the
+      // same changes with the new footprint, so that none is missed.
+      _ = listener.takeChanges()
       let missed: ChangeSet = context.changes.changes(from: mark, to: core.program.snapshots.changes.end)
-      if footprint.isTouched(by: missed), !ReadPlants.has(.watchesLate) { watch.note(nil) }
+      if footprint.isTouched(by: missed), !ReadPlants.has(.watchesLate) { listener.note(nil) }
     }
     guard let position: HistoryPosition = run.position else { return .deliver(run.report.error) }
     guard let isCommitted: Bool = core.isConfirmed(position) else { return nil }
@@ -168,11 +189,13 @@ final class Observer: @unchecked Sendable {
     pending = run
     let signal = WakeSignal()
     core.program.positions.awaitMovement { signal.set() }
-    // One inquiry serves all observers that wait for this position or an earlier one.
-    if let asked: HistoryPosition = context.inquired, asked.replid == position.replid, asked.offset >= position.offset {
-      return .wait(signal)
+    // One question to the leader serves all observers that wait for the commit of that position or of an earlier
+    // position.
+    if let asked: HistoryPosition = context.lastCommitInquiry {
+      let coversPosition: Bool = asked.replid == position.replid && asked.offset >= position.offset
+      if coversPosition { return .wait(signal) }
     }
-    context.inquired = position
+    context.lastCommitInquiry = position
     return .wait(signal, asking: core.inquiry(about: position))
   }
 }

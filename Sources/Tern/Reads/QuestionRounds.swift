@@ -1,7 +1,9 @@
 internal import TernQuorum
 
-/// Decides which reads of a follower share a question to its leader. One question is open at a time. Its answer may
-/// be older than a read that began after it was sent, so all such reads share the next.
+/// Lets the reads of a follower share their questions to the leader. A *question* asks for the leader's commit offset,
+/// and only one is open (sent but unanswered) at a time. A read that begins while a question is open cannot use its
+/// answer, which may be older than the read. All such reads share the next question. The owner of this value must
+/// serialize access to it.
 ///
 ///     idle ── add ─▶ due ── send ─▶ open ── answer ─▶ idle, or due if further reads wait
 package struct QuestionRounds<Waiter> {
@@ -12,17 +14,19 @@ package struct QuestionRounds<Waiter> {
   }
 
   private var phase: Phase = .idle
-  /// The reads that get the answer to the open question.
+  /// The reads that will get the answer to the open question.
   private var asked: [Waiter] = []
+  /// The reads that wait for the next question to be sent.
   private var next: [Waiter] = []
 
   package init() {}
 
-  /// The driver must call `send`.
+  /// Whether reads are waiting and no question is open, so that the driver must call `send`.
   package var isDue: Bool { phase == .due }
   var waiters: [Waiter] { asked + next }
 
-  /// Returns whether a question has become due.
+  /// Adds a read that needs an answer from the leader. Returns true if this has made a question due, so that the driver
+  /// must call `send`.
   package mutating func add(_ waiter: Waiter) -> Bool {
     if phase == .open, ShortcutPlants.has(.joinsOpenQuestion) {
       asked.append(waiter)
@@ -34,7 +38,8 @@ package struct QuestionRounds<Waiter> {
     return true
   }
 
-  /// Removes and returns reads that no longer wait. An open question stays open.
+  /// Removes and returns the reads that have stopped waiting, for example after a cancellation. An open question stays
+  /// open even if no read waits for it any more.
   package mutating func remove(where isOver: (Waiter) -> Bool) -> [Waiter] {
     let removed: [Waiter] = asked.filter(isOver) + next.filter(isOver)
     asked.removeAll(where: isOver)
@@ -42,7 +47,8 @@ package struct QuestionRounds<Waiter> {
     return removed
   }
 
-  /// Returns whether any read still waits. The driver must then ask the leader, and call `answer` afterwards.
+  /// Opens a question for all waiting reads. If it returns true, the driver must ask the leader, and call `answer` when
+  /// the leader has replied. It returns false if no read is waiting any more.
   package mutating func send() -> Bool {
     invariant(phase == .due && asked.isEmpty, "no read gets the answer to a question that was asked before it began")
     asked = exchange(&next, with: [])
@@ -50,7 +56,7 @@ package struct QuestionRounds<Waiter> {
     return phase == .open
   }
 
-  /// Returns the reads that the answer serves.
+  /// Closes the open question, and returns the reads that should get its answer.
   package mutating func answer() -> [Waiter] {
     phase = next.isEmpty ? .idle : .due
     return exchange(&asked, with: [])

@@ -1,19 +1,20 @@
 internal import TernNode
 
-/// How fresh a read must be; see ``Node/read(_:within:database:fileID:line:_:)``.
+/// How up to date the data of a read must be. See ``Node/read(_:within:database:fileID:line:_:)``.
 public enum ReadConsistency: Hashable, Sendable {
-  /// The node's current data. On a follower they may be arbitrarily old. On a leader they may include writes that are
-  /// not acknowledged yet. Sends nothing, like ``Node/read(database:fileID:line:_:)``.
+  /// Reads whatever data this node has now, without contacting another node, like
+  /// ``Node/read(database:fileID:line:_:)``. On a follower the data may be arbitrarily old. On a leader they may
+  /// include writes that are not acknowledged yet.
   case local
-  /// At least everything that was acknowledged until that long ago, and perhaps writes that are not acknowledged yet. A
-  /// follower asks the leader once in that time, however many reads there are.
+  /// Includes every write that was acknowledged more than `behind` ago, and may include writes that are not
+  /// acknowledged yet. A follower asks the leader once per such interval, however many reads there are.
   case atMost(behind: Duration)
-  /// Linearizable: includes everything that was acknowledged before the read began, and, with `tern-durability quorum`,
-  /// nothing that a failover can undo. A follower without a read lease asks the leader first. Without a quorum, a
-  /// primary that was deposed and does not know it yet can give a wrong answer.
+  /// A linearizable read. It includes every write that was acknowledged before the read began, and, with
+  /// `tern-durability quorum`, nothing that a failover can undo. A follower without a read lease asks the leader first.
+  /// Without a quorum, a primary that has been replaced but does not know it yet can return outdated data.
   case leader
-  /// Everything up to a ``ConsistencyToken``, for instance your own writes, and perhaps writes that are not
-  /// acknowledged yet. Sends nothing.
+  /// Includes every write up to a ``ConsistencyToken``, for example to read your own writes, and may include writes
+  /// that are not acknowledged yet. The node waits until it has those writes, and normally sends no request.
   case after(ConsistencyToken)
 }
 
@@ -29,7 +30,8 @@ extension SnapshotBoard {
   }
 }
 
-/// Holds the result of a closure's last run. An optional of a generic type would take a sixth of a short read.
+/// Heap storage for the result of a closure's latest run. It replaces a variable of type `Value?`, because handling an
+/// optional of a generic type would take a sixth of the time of a short read. The owner must call `deallocate`.
 struct ResultRoom<Value> {
   private let address: UnsafeMutablePointer<Value>
   private var isFilled: Bool = false
@@ -58,18 +60,20 @@ struct ResultRoom<Value> {
 }
 
 extension Node {
-  /// Reads one consistent state of this node's data, as soon as they are fresh enough. It uses a snapshot, and so
-  /// delays no writer.
+  /// Reads one consistent state of this node's data, as soon as the data are fresh enough for `consistency`. The read
+  /// uses a snapshot, so it delays no writer.
   ///
-  /// An error of `body` is as fresh as its result would be. `body` runs again in rare cases, such as a failover.
+  /// An error thrown by `body` has the same consistency guarantee as a result. In rare cases, such as a failover,
+  /// `body` runs more than once.
   ///
   /// - Parameters:
-  ///   - limit: how long the read may take; nil: ``Configuration/leaderTimeout``, or any time for
-  ///     ``ReadConsistency/local``.
-  ///   - body: runs on the caller's thread. Long queries and loops of reads throw after a cancellation, or at the
-  ///     limit.
-  /// - Throws: the errors of ``read(database:fileID:line:_:)``; `CancellationError`; ``TernError/Code/stale`` at the
-  ///   limit (no leader, a broken link, a token for writes that a failover has lost, or a long scan).
+  ///   - limit: how long the read may take. The default is ``Configuration/leaderTimeout``, except that a
+  ///     ``ReadConsistency/local`` read has no limit.
+  ///   - body: runs on the caller's thread. Long queries and loops of reads inside it throw when the task is cancelled
+  ///     or the limit has passed.
+  /// - Throws: the errors of ``read(database:fileID:line:_:)``; `CancellationError`; ``TernError/Code/stale`` when the
+  ///   limit has passed. Typical causes are a missing leader, a broken link, a token for writes that a failover has
+  ///   lost, or a long scan.
   public nonisolated(nonsending) func read<Value: Sendable>(
     _ consistency: ReadConsistency, within limit: Duration? = nil, database: Int = 0, fileID: StaticString = #fileID,
     line: UInt = #line,
@@ -78,14 +82,14 @@ extension Node {
     var room = ResultRoom<Value>()
     defer { room.deallocate() }
     var call: ReadCall = reads.begin(
-      consistency, within: limit, ReadTarget(database: database, site: CallSite(fileID, line)))
+      consistency, within: limit, target: ReadTarget(database: database, site: CallSite(fileID, line)))
     if try !reads.finishAtOnce(&call, { try room.fill(from: $0, body) }) {
       try await reads.finish(&call, on: self) { try room.fill(from: $0, body) }
     }
     return try room.take()
   }
 
-  /// Returns when the signal is set, the node stops or the task is cancelled.
+  /// Suspends until the signal is set, the node stops, or the task is cancelled.
   func movement(_ signal: WakeSignal) async {
     guard let waiter = waiters.add({ _ in signal.set() }) else { return }
     defer { waiters.remove(waiter) }

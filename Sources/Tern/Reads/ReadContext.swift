@@ -3,56 +3,65 @@ internal import TernEngine
 internal import TernIndex
 package import TernNode
 
-/// The notes that a run of a closure must take.
+/// The settings for one run of a read closure, above all what its `ReadTrace` must record.
 struct ReadNeeds {
-  /// Steady milliseconds.
+  /// The time after which a long run is interrupted, in milliseconds on the steady clock.
   var deadline: Int64 = .max
+  /// Whether to record the keys and index ranges that the closure reads.
   var footprint: Bool = false
+  /// Whether to record the keys that the closure finds expired.
   var expiredKeys: Bool = false
-  /// `ReadBasis.clockMargin`
+  /// The milliseconds by which the run's clock is set forward when it decides whether a key has expired. See
+  /// `ReadBasis.clockMargin`.
   var clockMargin: Int64 = 0
   var isRerun: Bool = false
 }
 
-/// The outcome of a run, apart from its value.
+/// Everything that one run of a read closure has produced, except the closure's return value.
 struct ReadReport {
   var error: (any Error)?
   var footprint: ReadFootprint?
   var expired: [[UInt8]] = []
   var isInterrupted: Bool = false
+  /// Whether the closure met an index that is still being built, or data that are not loaded yet.
   var isPremature: Bool = false
-  /// 0 unless the closure is the program's.
+  /// How long the closure ran. This is measured only for the program's closures, and is 0 for Tern's own.
   var nanoseconds: Int = 0
 }
 
-/// What the reads of one node share. It runs their closures on snapshots, on any thread and without the node's lock.
+/// The state that all reads of one node share. It runs their closures on snapshots, on any thread and without the
+/// node's lock. Its properties are thread-safe, unless their comments say that the node's lock guards them.
 package final class ReadContext: Sendable {
   package let board: SnapshotBoard
   let changes: ChangeLog
   let views: SnapshotViews = SnapshotViews()
   let modules: NodeModules
-  /// nil in a simulation.
+  /// The program's record types that this node has checked. nil in a simulation.
   let types: TypeRegistry?
-  /// nil in a simulation.
+  /// The statistics for each call site in the program. nil in a simulation.
   let profile: CallProfile?
-  /// The table of `profile`, without a reference to count.
-  let places: CallSiteTable?
-  let leaderSight: Mutex<LeaderPosition?> = Mutex(nil)
+  /// The call-site table of `profile`. It is stored here so that a read can use it without retaining and releasing
+  /// `profile`.
+  let callSites: CallSiteTable?
+  /// The latest position that a read got by asking the primary directly. Reads that tolerate some lag reuse it instead
+  /// of asking again.
+  let leaderPosition: Mutex<LeaderPosition?> = Mutex(nil)
   let clock: @Sendable () -> Int64
-  /// Used under the node's lock.
-  nonisolated(unsafe) let watches: FootprintListeners = FootprintListeners()
-  /// The position whose commit an observer has asked about last. Used under the node's lock.
-  nonisolated(unsafe) var inquired: HistoryPosition?
+  /// The listeners of this node's observers. Guarded by the node's lock.
+  nonisolated(unsafe) let listeners: FootprintListeners = FootprintListeners()
+  /// The log position that an observer most recently asked the leader to confirm as committed. Guarded by the node's
+  /// lock.
+  nonisolated(unsafe) var lastCommitInquiry: HistoryPosition?
   let sharedQueries: SharedQueries = SharedQueries()
   private let coder: any ValueCoder
-  private let idle: IdleTraces = IdleTraces()
+  private let idleTraces: IdleTraces = IdleTraces()
 
-  /// Call this under the node's lock.
+  /// The caller must hold the node's lock.
   package init(
     _ core: NodeCore, modules: NodeModules, coder: any ValueCoder, types: TypeRegistry?, profile: CallProfile? = nil
   ) {
     self.profile = profile
-    places = profile?.table
+    callSites = profile?.table
     board = core.program.snapshots.board
     changes = core.program.snapshots.changes.log
     clock = core.engine.monotonicNanoseconds
@@ -61,22 +70,23 @@ package final class ReadContext: Sendable {
     self.types = types
   }
 
+  /// Runs `body` once on the snapshot, on the calling thread. An error of `body` is returned in the report.
   func evaluate(
-    _ snapshot: PublishedSnapshot, _ target: ReadTarget, _ needs: ReadNeeds, on host: some ReadHost,
+    _ snapshot: PublishedSnapshot, target: ReadTarget, needs: ReadNeeds, on host: some ReadHost,
     _ body: (borrowing Reader) throws -> Void
   ) -> ReadReport {
     let thread: UInt = host.thread
-    let trace: ReadTrace = idle.take(for: thread) ?? ReadTrace(like: snapshot.data, self)
+    let trace: ReadTrace = idleTraces.take(for: thread) ?? ReadTrace(like: snapshot.data, context: self)
     trace.begin(
-      RecordSnapshot(snapshot, on: board, now: host.wallTime &+ needs.clockMargin, isLocal: true), target, needs,
-      on: host)
-    let place: CallSiteHandle? = place(of: target, thread: thread)
-    trace.place = place
-    let began: Int = place == nil ? 0 : CallSiteHandle.now
+      RecordSnapshot(snapshot, on: board, now: host.wallTime &+ needs.clockMargin, isLocal: true), target: target,
+      needs: needs, on: host)
+    let callSite: CallSiteHandle? = callSite(of: target, thread: thread)
+    trace.callSite = callSite
+    let began: Int = callSite == nil ? 0 : CallSiteHandle.now
     var thrown: (any Error)?
     do {
-      try host.runClosure(for: target) { checked in
-        try body(try Reader(trace.viewer.engine, target.database, coder: coder, watch: trace.attach(checked)))
+      try host.runClosure(for: target) { slotTracker in
+        try body(try Reader(trace.viewer.engine, target.database, coder: coder, watch: trace.attach(slotTracker)))
       }
     } catch {
       thrown = error
@@ -84,21 +94,22 @@ package final class ReadContext: Sendable {
     var report: ReadReport = trace.end()
     report.error = thrown
     if trace.viewer.isReusable {
-      idle.add(trace, for: thread)
+      idleTraces.add(trace, for: thread)
     } else {
       views.giveBack(trace.viewer.table)
     }
-    if let place {
+    if let callSite {
       report.nanoseconds = max(1, CallSiteHandle.now &- began)
-      place.add(1, to: needs.isRerun ? .reruns : .calls)
-      place.noteRun(nanoseconds: report.nanoseconds)
+      callSite.add(1, to: needs.isRerun ? .reruns : .calls)
+      callSite.noteRun(nanoseconds: report.nanoseconds)
     }
     return report
   }
 
-  /// nil for a closure of Tern's own, whose caller has a `CallMeter`.
+  /// The handle with which to record statistics for the read's call site. nil if there is no profile, or if the closure
+  /// belongs to Tern itself, in which case the caller measures it with a `CallMeter`.
   @inline(__always)
-  func place(of target: ReadTarget, thread: UInt) -> CallSiteHandle? {
-    target.site.line == 0 ? nil : places?.place(target.site, target.kind, thread: thread)
+  func callSite(of target: ReadTarget, thread: UInt) -> CallSiteHandle? {
+    target.site.line == 0 ? nil : callSites?.place(target.site, target.kind, thread: thread)
   }
 }

@@ -1,13 +1,14 @@
-/// Mistakes that the tests of reads must find. Only a build with `TERN_PLANTED_BUGS` has them.
+/// Bugs that can be planted in reads on purpose, to prove that the tests detect them. They exist only in a build with
+/// `TERN_PLANTED_BUGS`.
 package enum ReadPlants {
   package enum Plant: CaseIterable, Sendable {
     case footprintLacksKeys
     case footprintLacksRanges
-    /// A closure's error is thrown before the commit of what it has read.
+    /// A closure's error is thrown without waiting until the data that the closure read are committed.
     case trustsErrors
-    /// An observer misses the changes between its snapshot and the registration of its footprint.
+    /// An observer misses the changes made after it took its snapshot and before it registered its footprint.
     case watchesLate
-    /// An observer delivers a result before its commit.
+    /// An observer delivers a result before the data that it read are committed.
     case deliversEarly
   }
 

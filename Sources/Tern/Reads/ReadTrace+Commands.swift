@@ -1,51 +1,60 @@
 internal import TernEngine
 internal import TernNode
 
-/// A closure may run any command that does not write, but a snapshot only has data.
+// Runs the commands of a read closure. A closure may run any command that does not write, but a snapshot contains only
+// data. So some commands need the node's settings as well, and some must run on the node itself.
+
 extension ReadTrace {
-  private enum Place {
+  /// The engine on which a command runs.
+  private enum Route {
+    /// The command needs only data, so it runs on the trace's `SnapshotViewer`.
     case viewer
-    /// It needs the node's settings, scripts or the variables of its libraries.
+    /// The command also needs the node's settings, its scripts, or the variables of its function libraries. It runs on
+    /// the node if its keys are unchanged there, and otherwise on `configuredEngine()`.
     case configured
-    /// The command is about the node's present state, or is refused there with the usual error.
+    /// The command runs on the node itself, under the lock. Either it asks about the node's current state, or it is not
+    /// allowed in a read and the node produces the usual error.
     case node
   }
 
-  private static let places: [String: Place] = [
+  private static let routes: [String: Route] = [
     "lcs": .configured, "touch": .node, "object|idletime": .node, "object|freq": .node, "ft.info": .node,
     "ft.cursor|read": .node,
     "ft.cursor|del": .node,
   ]
 
-  func execute(_ request: KeyspaceRequest, database: Int, _ watch: KeyTracker?) throws(TernError) -> Reply {
+  func execute(_ request: KeyspaceRequest, database: Int, tracker: KeyTracker?) throws(TernError) -> Reply {
     try proceed(after: 8)
-    let watch: KeyTracker? = wantsKeys ? watch : nil
+    let tracker: KeyTracker? = wantsKeys ? tracker : nil
     do {
-      let place: Place = place(of: request)
-      if place == .configured, let reply: Reply = try runOnNodeIfUnchanged(request, database: database, watch) {
+      let route: Route = route(of: request)
+      if route == .configured,
+        let reply: Reply = try runOnNodeIfUnchanged(request, database: database, tracker: tracker)
+      {
         return reply
       }
       return try countingAccesses(of: request) {
-        try route(request, to: place) { try run(request, on: $0, database: database, watch: watch) }
+        try dispatch(request, to: route) { try run(request, on: $0, database: database, tracker: tracker) }
       }
     } catch {
       throw error as? TernError ?? (error as? CommandError).map { TernError($0) } ?? TernError(.other, "\(error)")
     }
   }
 
-  private func run(_ request: KeyspaceRequest, on engine: Engine, database: Int, watch: KeyTracker?) throws -> Reply {
+  private func run(_ request: KeyspaceRequest, on engine: Engine, database: Int, tracker: KeyTracker?) throws -> Reply {
     try notingExpiredKeys(of: engine) {
-      try request.run(engine, database: database, mayWrite: false, watch: watch, inClosure: true)
+      try request.run(engine, database: database, mayWrite: false, watch: tracker, inClosure: true)
     }
   }
 
-  private func route(_ request: KeyspaceRequest, to place: Place, _ run: (Engine) throws -> Reply) throws -> Reply {
-    switch place {
+  private func dispatch(_ request: KeyspaceRequest, to route: Route, _ run: (Engine) throws -> Reply) throws -> Reply {
+    switch route {
     case .viewer:
-      // Only the node can complete a search index.
-      do { return try run(viewer.engine) } catch let error as TernError
-        where error.serverCode == "TRYAGAIN" && request.isSearch
-      {}
+      // TRYAGAIN means that the search index is incomplete in the snapshot. Only the node can finish building it, so
+      // the command is retried there.
+      do {
+        return try run(viewer.engine)
+      } catch let error as TernError where error.serverCode == "TRYAGAIN" && request.isSearch {}
     case .configured: return try run(try configuredEngine())
     case .node: break
     }
@@ -54,34 +63,39 @@ extension ReadTrace {
     }
   }
 
-  /// Returns nil if the command has read a key that has changed since the snapshot. A change copies the entry.
-  private func runOnNodeIfUnchanged(_ request: KeyspaceRequest, database: Int, _ watch: KeyTracker?) throws -> Reply? {
+  /// Runs the command on the node's current data. Returns nil if it read a key that has changed since the snapshot,
+  /// because the reply might then differ from the snapshot's. Comparing entry addresses is enough, since a write copies
+  /// any entry that a snapshot holds.
+  private func runOnNodeIfUnchanged(_ request: KeyspaceRequest, database: Int, tracker: KeyTracker?) throws -> Reply? {
     let data: TernEngine.Snapshot = try Node.result(snapshot).published.data
     let used = KeyTracker(.slotCheck)
     let outcome: Result<Reply, any Error>? = try Node.result(host).withNode { core, now in
       try core.transact(writes: false, isUndoable: false, now: now) { engine in
-        let outcome = Result<Reply, any Error> { try run(request, on: engine, database: database, watch: used) }
-        // A script can select any database.
+        let outcome = Result<Reply, any Error> { try run(request, on: engine, database: database, tracker: used) }
+        // A script can select any database, so the key is compared in all databases.
         func isUnchanged(_ key: Bytes) -> Bool {
           data.databases.indices.allSatisfy {
             engine.database($0).peek(key) == key.array.withUnsafeBytes(data.reader(of: $0).entry)
           }
         }
-        return SnapshotSource(engine).isCurrent(data) || !used.hasUnnamedKeys && used.keys.allSatisfy(isUnchanged)
-          ? outcome : nil
+        if SnapshotSource(engine).isCurrent(data) { return outcome }
+        let areKeysUnchanged: Bool = !used.hasUnnamedKeys && used.keys.allSatisfy(isUnchanged)
+        return areKeysUnchanged ? outcome : nil
       }
     }
-    for key in used.keys { key.array.withUnsafeBytes { watch?.note($0) } }
-    if used.hasUnnamedKeys { watch?.noteAllKeys() }
+    for key in used.keys { key.array.withUnsafeBytes { tracker?.note($0) } }
+    if used.hasUnnamedKeys { tracker?.noteAllKeys() }
     return try outcome?.get()
   }
 
-  private func place(of request: KeyspaceRequest) -> Place {
+  private func route(of request: KeyspaceRequest) -> Route {
     guard let record: UnsafeMutablePointer<CommandRecord> = request.withViews({ try? viewer.table.hostCommand($0) })
     else { return .node }
-    return record.pointee.flags.contains(.runsScript) ? .configured : Self.places[record.pointee.fullName] ?? .viewer
+    return record.pointee.flags.contains(.runsScript) ? .configured : Self.routes[record.pointee.fullName] ?? .viewer
   }
 
+  /// Returns an engine that combines the snapshot's data with the node's settings and scripts. It is created at most
+  /// once per run.
   private func configuredEngine() throws -> Engine {
     if let configured { return configured }
     let snapshot: RecordSnapshot = try Node.result(snapshot)

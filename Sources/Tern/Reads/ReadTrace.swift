@@ -2,78 +2,93 @@ internal import TernEngine
 internal import TernIndex
 internal import TernNode
 
-/// Accompanies one run of a closure on a snapshot, and notes what it reads. It is used again for later runs, by one
-/// thread at a time.
+/// Records what one run of a read closure reads from its snapshot: its footprint (the keys and index ranges that it
+/// uses), the expired keys that it meets, and the accesses that eviction must know about. It also interrupts a long run
+/// after a cancellation or at the deadline.
+///
+/// Traces are pooled in `IdleTraces` and reused for later runs. Only one thread uses a trace at a time, so it needs no
+/// lock.
 final class ReadTrace: @unchecked Sendable {
-  private static let namesMax: Int = 1024
-  /// The closure may do slow work between its calls, so even the shortest call counts as several steps.
+  private static let accessedKeysMax: Int = 1024
+  /// The minimum number of steps that one call to the `Reader` counts for. The trace checks for an interruption after a
+  /// fixed number of steps, and the closure may do slow work of its own between calls, so even a trivial call must
+  /// bring that check closer.
   private static let callStepsMin: Int = 8
-  private static let nonAccessing: Set<String> = [
+  /// The commands that inspect a key without counting as an access for eviction.
+  private static let nonAccessingCommands: Set<String> = [
     "EXISTS", "TYPE", "TTL", "PTTL", "EXPIRETIME", "PEXPIRETIME", "OBJECT",
   ]
 
   let viewer: SnapshotViewer
   let notes: QueryNotes = QueryNotes()
-  /// It owns the idle traces, and outlives each run.
+  /// The context that owns the pool of traces. It outlives every run, so an unowned reference is safe.
   unowned(unsafe) let context: ReadContext
-  private let ownWatch: KeyTracker = KeyTracker()
-  // These are nil between runs.
+  private let ownTracker: KeyTracker = KeyTracker()
+  // The next five properties describe the current run, and are nil between runs.
   @exclusivity(unchecked) private(set) var snapshot: RecordSnapshot?
   @exclusivity(unchecked) private(set) var host: (any ReadHost)?
-  @exclusivity(unchecked) private var watch: KeyTracker?
+  @exclusivity(unchecked) private var tracker: KeyTracker?
   @exclusivity(unchecked) private var footprint: ReadFootprint?
-  /// The first keys, if eviction or keyspace events must hear of them.
-  @exclusivity(unchecked) private var names: [[UInt8]]?
-  /// Is charged for the records that the run reads.
-  @exclusivity(unchecked) var place: CallSiteHandle?
-  /// A second engine, with the node's settings and scripts.
+  /// The keys that the run has read, up to `accessedKeysMax`. nil unless eviction or keyspace notifications need to
+  /// know them.
+  @exclusivity(unchecked) private var accessedKeys: [[UInt8]]?
+  /// The call site whose statistics count the records that this run reads.
+  @exclusivity(unchecked) var callSite: CallSiteHandle?
+  /// A second engine for the snapshot, which also has the node's settings and scripts. nil until a command of this run
+  /// needs it.
   @exclusivity(unchecked) var configured: Engine?
   @exclusivity(unchecked) private var target: ReadTarget = ReadTarget()
   @exclusivity(unchecked) private var needs: ReadNeeds = ReadNeeds()
   @exclusivity(unchecked) private var notesKeys: Bool = false
-  /// The closure has met an incomplete index or missing data, whatever it has done with the error.
+  /// Whether the closure has met an index that is still being built, or data that are not loaded yet. This is set even
+  /// if the closure catches the resulting error.
   @exclusivity(unchecked) var isPremature: Bool = false
-  /// The record types that the node has accepted. Looking them up again would make the threads share two locks.
+  /// A cache of the record types that the node has already accepted. Looking a type up again would make all reading
+  /// threads contend for two locks.
   @exclusivity(unchecked) var schemas: [(type: ObjectIdentifier, schema: AnyObject)] = []
 
-  init(like snapshot: TernEngine.Snapshot, _ context: ReadContext) {
+  init(like snapshot: TernEngine.Snapshot, context: ReadContext) {
     self.context = context
-    // The node's hash is random, and repeatable in a simulation.
+    // The seed comes from the node's hash function, which is random on a real node but repeatable in a simulation.
     let seed: UInt64 = withUnsafeBytes(of: context.clock(), snapshot.reader(of: 0).hash.of)
     viewer = SnapshotViewer(
       like: snapshot, table: context.views.take(context.modules), random: SplitMix64(seed: seed),
       monotonicNanoseconds: context.clock)
     notes.shouldStop = { [unowned self] in
-      target.isAwaited && (Task.isCancelled || host?.steadyTime ?? 0 > needs.deadline)
+      guard target.isAwaited else { return false }
+      return Task.isCancelled || host?.steadyTime ?? 0 > needs.deadline
     }
   }
 
-  /// Whether the keys of a command must be found.
-  var wantsKeys: Bool { notesKeys || watch !== ownWatch }
+  /// Whether the trace or a slot check needs to know which keys a command uses. If not, the cost of finding the keys is
+  /// saved.
+  var wantsKeys: Bool { notesKeys || tracker !== ownTracker }
 
-  func begin(_ snapshot: RecordSnapshot, _ target: ReadTarget, _ needs: ReadNeeds, on host: any ReadHost) {
+  func begin(_ snapshot: RecordSnapshot, target: ReadTarget, needs: ReadNeeds, on host: any ReadHost) {
     viewer.show(snapshot.published.data, at: snapshot.now)
     if needs.footprint { footprint = ReadFootprint() }
-    if context.board.countsAccesses || snapshot.published.pause?.announcesMisses == true { names = [] }
-    notesKeys = needs.footprint || names != nil || needs.expiredKeys && snapshot.published.hasExpiries
+    if context.board.countsAccesses || snapshot.published.pause?.announcesMisses == true { accessedKeys = [] }
+    let looksForExpiredKeys: Bool = needs.expiredKeys && snapshot.published.hasExpiries
+    let needsEveryKey: Bool = needs.footprint || accessedKeys != nil
+    notesKeys = needsEveryKey || looksForExpiredKeys
     self.snapshot = snapshot
     self.target = target
     self.needs = needs
     self.host = host
   }
 
-  /// Returns the watch for the closure's reader.
+  /// Connects a key tracker to this trace, and returns it for the closure's `Reader`.
   ///
-  /// - Parameter checked: that of a slot check
-  func attach(_ checked: KeyTracker?) -> KeyTracker {
-    let used: KeyTracker = checked ?? ownWatch
+  /// - Parameter slotTracker: the tracker of a slot check, or nil to use the trace's own tracker
+  func attach(_ slotTracker: KeyTracker?) -> KeyTracker {
+    let used: KeyTracker = slotTracker ?? ownTracker
     used.trace = self
     used.isExempt = false
     if needs.footprint {
       used.ranges = RangeReads()
       used.hasUnnamedKeys = false
     }
-    watch = used
+    tracker = used
     return used
   }
 
@@ -82,13 +97,14 @@ final class ReadTrace: @unchecked Sendable {
       return
     }
     footprint?.keys.insert(published.data.reader(of: 0).hash.of(key))
-    if names?.count ?? .max < Self.namesMax { names?.append(Array(key)) }
+    if accessedKeys?.count ?? .max < Self.accessedKeysMax { accessedKeys?.append(Array(key)) }
     if needs.expiredKeys, SnapshotViewer.hasExpired(key, in: published.data, database: target.database, at: now) {
       notes.noteExpired(key)
     }
   }
 
-  /// Runs a command on this engine, and notes the expired keys that it meets without naming them, as SCAN does.
+  /// Calls `run`, which runs a command on `engine`, and records the expired keys that the command meets. This also
+  /// finds keys that are not among the command's arguments, as with SCAN.
   func notingExpiredKeys(of engine: Engine, during run: () throws -> Reply) rethrows -> Reply {
     guard needs.expiredKeys, snapshot?.published.hasExpiries == true else { return try run() }
     let listener: ExpiredKeyReports.Listener = { [notes] key in
@@ -98,53 +114,59 @@ final class ReadTrace: @unchecked Sendable {
     return try ExpiredKeyReports(engine).collect(into: listener, during: run)
   }
 
-  /// Runs a command. Eviction does not hear of its keys if it only asks about them, as TTL does.
+  /// Calls `run`, which runs the command `request`. If the command only inspects its keys, as TTL does, they are not
+  /// reported to eviction as accessed.
   func countingAccesses(of request: KeyspaceRequest, _ run: () throws -> Reply) rethrows -> Reply {
-    guard names != nil, snapshot?.published.pause?.announcesMisses != true, Self.nonAccessing.contains(request.name)
-    else {
-      return try run()
-    }
-    let earlier: [[UInt8]]? = names.take()
-    defer { names = earlier }
+    let canOmitAccesses: Bool = accessedKeys != nil && snapshot?.published.pause?.announcesMisses != true
+    guard canOmitAccesses, Self.nonAccessingCommands.contains(request.name) else { return try run() }
+    let earlier: [[UInt8]]? = accessedKeys.take()
+    defer { accessedKeys = earlier }
     return try run()
   }
 
-  /// Counts some work. The read's caller gets another error than the closure.
+  /// Counts `steps` units of work, and throws if the read was cancelled or has passed its deadline. Only the closure
+  /// sees this error. The caller of the read gets a more specific error from `ReadCall`.
   func proceed(after steps: Int) throws(TernError) {
     guard notes.proceeds(after: max(steps, Self.callStepsMin)) else {
       throw TernError(.stale, "the read was cancelled, or has reached its time limit")
     }
   }
 
+  /// Ends the run: returns what was recorded, passes statistics and accesses to the node, and resets the trace for
+  /// reuse.
   func end() -> ReadReport {
     var report = ReadReport(
       footprint: footprint.take(), expired: needs.expiredKeys ? notes.expired : [],
       isInterrupted: !notes.proceeds(after: 0))
     report.isPremature = exchange(&isPremature, with: false)
-    if needs.footprint, let watch {
-      report.footprint?.ranges = watch.ranges.take()?.all ?? []
-      report.footprint?.isUnbounded = watch.hasUnnamedKeys
+    if needs.footprint, let tracker {
+      report.footprint?.ranges = tracker.ranges.take()?.all ?? []
+      report.footprint?.isUnbounded = tracker.hasUnnamedKeys
       if ReadPlants.has(.footprintLacksKeys) { report.footprint?.keys = [] }
       if ReadPlants.has(.footprintLacksRanges) { report.footprint?.ranges = [] }
     }
     let counts: (hits: Int64, misses: Int64) = viewer.takeCounts()
     context.board.count(hits: counts.hits, misses: counts.misses)
-    if let names: [[UInt8]] = names.take(), !names.isEmpty { reportAccesses(to: names) }
-    for (set, text) in notes.warnings { host?.underLock { core in IndexView(core.engine) { $0 === set }?.warn(text) } }
+    if let accessedKeys: [[UInt8]] = accessedKeys.take(), !accessedKeys.isEmpty { reportAccesses(to: accessedKeys) }
+    for (set, text) in notes.warnings {
+      host?.underLock { core in IndexView(core.engine) { $0 === set }?.warn(text) }
+    }
     if let engine: Engine = configured.take() { context.views.giveBack(engine.table) }
     notes.reset()
-    watch.take()?.trace = nil
+    tracker.take()?.trace = nil
     snapshot = nil
     host = nil
     return report
   }
 
-  private func reportAccesses(to names: [[UInt8]]) {
+  private func reportAccesses(to accessedKeys: [[UInt8]]) {
     let database: Int = target.database
-    context.board.add { engine in for name in names { SnapshotSource(engine).noteAccess(to: name, in: database) } }
+    context.board.add { engine in
+      for name in accessedKeys { SnapshotSource(engine).noteAccess(to: name, in: database) }
+    }
     guard let snapshot, snapshot.published.pause?.announcesMisses == true else { return }
     let keys: KeyReader = snapshot.published.data.reader(of: database)
-    let missed: [[UInt8]] = names.filter { $0.withUnsafeBytes(keys.entry)?.isExpired(at: snapshot.now) != false }
+    let missed: [[UInt8]] = accessedKeys.filter { $0.withUnsafeBytes(keys.entry)?.isExpired(at: snapshot.now) != false }
     host?.underLock { core in
       try? core.perform(writes: false, now: core.engine.now) { engine in
         for name in missed { SnapshotSource(engine).announceMiss(of: name, in: database) }
@@ -154,15 +176,18 @@ final class ReadTrace: @unchecked Sendable {
 }
 
 extension Reader {
-  /// nil under the node's lock, and in a `Snapshot`.
+  /// The trace of the read that this reader belongs to. nil if the reader works on live data under the node's lock, or
+  /// on an explicit `Snapshot`.
   var trace: ReadTrace? { direct.watch?.trace }
 
-  /// Tells long work of other modules whether the read was cancelled, or has reached its time limit.
+  /// A function that long-running code in other modules can poll. It returns true once the read was cancelled or has
+  /// reached its time limit.
   package var interruption: () -> Bool { { [notes = trace?.notes] in notes?.proceeds(after: 64) == false } }
 
-  /// Throws if a result may be incomplete for that reason.
+  /// Throws if the read was interrupted by a cancellation or by its time limit, since a result may then be incomplete.
   package borrowing func checkInterruption() throws(TernError) { try trace?.proceed(after: 0) }
 
-  /// An observer must try again, even if its closure catches the error.
+  /// Records that the closure has met incomplete data, so that an observer runs it again even if the closure catches
+  /// the error.
   package borrowing func noteIncompleteData() { trace?.isPremature = true }
 }

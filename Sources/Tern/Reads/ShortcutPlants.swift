@@ -1,40 +1,52 @@
-/// Mistakes in the shortcuts beside the machines of reads and commits, which `ShortcutTests` must find. Only a build
-/// with `TERN_PLANTED_BUGS` has them. Ask outside the fast path, since the instruction budget measures that build.
+/// Bugs that can be planted on purpose in the fast paths that bypass the state machines for reads and commits.
+/// `ShortcutTests` must detect each of them. They exist only in a build with `TERN_PLANTED_BUGS`. The instruction
+/// budget measures that build, so call `has` only in branches that the common case does not take.
+///
+/// A snapshot is *settled* if a read may decode from it directly, without a `ReadCall` (see `ReadHost.settled`).
 package enum ShortcutPlants {
   package enum Plant: CaseIterable, Sendable {
-    /// A snapshot with uncommitted changes counts as settled.
+    /// A read uses a snapshot directly even though the snapshot contains uncommitted changes.
     case settlesUncommitted
-    /// A snapshot counts as settled after a write of this instance has ended with an unknown outcome.
+    /// A read uses a snapshot directly even though an earlier write of this instance has an unknown outcome, and may be
+    /// missing from the snapshot.
     case settlesDespiteOpenOutcomes
-    /// A settled snapshot ignores that the leader's clock may be ahead.
+    /// A read that uses a snapshot directly ignores that the leader's clock may be ahead, and so returns keys that have
+    /// expired on the leader.
     case ignoresClockMargin
-    /// A linearizable `get` takes an expired record for missing, although a later write may have prolonged it in time.
+    /// A linearizable `get` reports a record as missing because it has expired in the snapshot, although a later write
+    /// may have extended its lifetime before it expired.
     case getHidesExpired
-    /// A linearizable page leaves out an expired record, although a later write may have prolonged it in time.
+    /// A linearizable query leaves a record out of its page because the record has expired in the snapshot, although a
+    /// later write may have extended its lifetime before it expired.
     case pageHidesExpired
-    /// A read starts at once after a write of this instance has ended with an unknown outcome.
+    /// A read runs its closure without waiting for the leader's log, even though an earlier write of this instance has
+    /// an unknown outcome.
     case startsDespiteOpenOutcomes
-    /// A read that has started at once ends after its run, whatever that has seen.
+    /// A read on the fast path returns right after its closure has run, even if the closure saw uncommitted data or
+    /// expired keys.
     case endsBeforeCommit
-    /// A read takes the answer to a question that was sent before it began.
+    /// A follower's read uses the leader's answer to a question that was sent before the read began.
     case joinsOpenQuestion
-    /// A follower answers a command for its leader that is about the node, and not about its keys.
+    /// A follower itself answers a command that was meant for the leader, even if the command asks about the server
+    /// rather than about keys.
     case answersAnyCommand
-    /// The reply to a read that has not waited for the leader's log settles unknown outcomes.
+    /// The reply to any read marks earlier writes with unknown outcomes as settled, even if the read did not wait for
+    /// the leader's whole log.
     case anyReplySettles
-    /// A closure that runs on the leader and writes nothing returns before the commit of what it has read.
+    /// A write closure that runs on the leader and writes nothing returns before the data that it read are committed.
     case leaderReturnsUncommitted
-    /// The leader accepts a skipped id although somebody has changed the counter since.
+    /// The leader accepts an id that the id counter had skipped, although somebody has changed the counter since then.
     case ignoresChangedCounter
-    /// The ids that an undone transaction has skipped still count as free.
+    /// Ids that a transaction skipped are still treated as free after that transaction was rolled back.
     case keepsUndoneSkips
-    /// A follower chooses an id as under a lease, although it has none.
+    /// A follower chooses a new id as if it held a read lease, although it holds none.
     case choosesWithoutLease
-    /// A session that is found in this instance's data is never renewed.
+    /// A session's lifetime is never renewed if the session was found in this instance's local data.
     case sessionSkipsRenewal
     /// A cached value is served although one of its tags was invalidated.
     case cacheIgnoresTags
-    /// A lock is refused because this instance's own data show a holder.
+    /// An attempt to take a lock is refused without asking the leader, because this instance's possibly outdated data
+    /// show a holder.
     case lockTrustsOwnData
   }
 

@@ -2,7 +2,9 @@ internal import Synchronization
 internal import TernDrivers
 internal import TernNode
 
-/// Drives the `QuestionRounds` of a `Node`: suspends its reads, and sends their questions from the main loop.
+/// Drives the `QuestionRounds` of a real `Node`. It suspends a follower's reads while they wait for the leader's commit
+/// offset, sends their shared question from the main loop, and resumes them with a snapshot. The mutex `state` guards
+/// the waiting reads.
 final class SnapshotQuestions: Sendable {
   private struct Waiter {
     let id: Int
@@ -22,7 +24,7 @@ final class SnapshotQuestions: Sendable {
   private let lastID: Atomic<Int> = Atomic(0)
   private let state: Mutex<State> = Mutex(State())
 
-  init(_ host: NodeHost, _ gatherer: TaskGatherer) {
+  init(_ host: NodeHost, gatherer: TaskGatherer) {
     self.host = host
     self.gatherer = gatherer
     alarm = DeadlineAlarm(host.clock)
@@ -31,7 +33,7 @@ final class SnapshotQuestions: Sendable {
 
   private var now: Int64 { host.clock.monotonicNanoseconds() / 1_000_000 }
 
-  /// The node stops.
+  /// Called when the node stops. Resumes all waiting reads without a snapshot, and rejects later reads.
   func close() {
     state.withLock { $0.isClosed = true }
     dismiss { _ in true }
@@ -39,7 +41,8 @@ final class SnapshotQuestions: Sendable {
 
   // MARK: waiting
 
-  /// nil if no snapshot is published, at the deadline, and after a cancellation.
+  /// Asks the leader for its commit offset, and returns a snapshot that includes that offset. Returns nil if no
+  /// snapshot is published, the deadline passes, or the task is cancelled.
   nonisolated(nonsending) func ask(until deadline: Int64) async -> ReadBasis? {
     let id: Int = lastID.wrappingAdd(1, ordering: .relaxed).newValue
     return await withTaskCancellationHandler {
@@ -70,9 +73,9 @@ final class SnapshotQuestions: Sendable {
     if let next: Int64 = state.withLock({ $0.rounds.waiters.map(\.deadline).min() }) { alarm.set(for: next, expire) }
   }
 
-  // MARK: the node
+  // MARK: asking the leader
 
-  /// On the main loop.
+  /// Sends one question to the leader for all waiting reads. Runs on the main loop.
   @Sendable private func send() {
     guard state.withLock({ $0.rounds.send() }) else { return }
     host.withCore { core in
@@ -81,6 +84,7 @@ final class SnapshotQuestions: Sendable {
     }
   }
 
+  /// Resumes the reads that waited for the open question, and schedules the next question if more reads are waiting.
   /// Called under the node's lock.
   private func answer(_ basis: ReadBasis?) {
     gatherer.resumeTasks { [self] in

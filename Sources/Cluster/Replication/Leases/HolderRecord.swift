@@ -1,39 +1,54 @@
-/// How much a member has delayed commits lately, and for how long it gets no read lease because of that. Times are
-/// steady milliseconds.
+/// Tracks how much a follower with a read lease has delayed commits lately, and suspends its leases if the delays are
+/// too long. Times are milliseconds on the steady clock.
+///
+/// The accounting is a leaky bucket. Each delay beyond `toleratedDelay` adds to a penalty, which drains as time passes.
+/// When the bucket overflows, a suspension begins. Repeated suspensions double in length.
 struct HolderRecord {
-  /// A commit may wait this long for a holder, after a quorum has stored it. A busy scheduler causes such delays.
+  /// How long a commit may wait for a lease holder without a penalty, counted from when a quorum has stored the write.
+  /// A busy operating system scheduler alone causes delays of this length.
   static let toleratedDelay: Int64 = 10
-  /// Longer delays add up to a debt, which time pays off. A greater debt than this costs the lease.
-  private static let debtMax: Int64 = 100
-  private static let pauses: ClosedRange<Int64> = 1000...64_000
+  /// The capacity of the bucket: how many milliseconds of delay beyond `toleratedDelay` may accumulate before the
+  /// member's leases are suspended.
+  private static let excessDelayMax: Int64 = 100
+  private static let suspensionLengths: ClosedRange<Int64> = 1000...64_000
 
-  private var paidOffAt: Int64 = .min / 2
-  private var pause: Int64 = 0
-  private var pauseEnd: Int64 = .min / 2
+  /// The time at which the accumulated penalty will have drained completely.
+  private var penaltyEnd: Int64 = .min / 2
+  private var suspensionLength: Int64 = 0
+  private var suspensionEnd: Int64 = .min / 2
   private var cause: LeaseStanding = .slow
 
-  func refusal(now: Int64) -> LeaseStanding? { now < pauseEnd ? cause : nil }
+  func refusal(now: Int64) -> LeaseStanding? { now < suspensionEnd ? cause : nil }
 
-  /// It has been good for so long that the next pause is the shortest again.
-  func isForgiven(now: Int64) -> Bool { now > max(paidOffAt, pauseEnd + Self.pauses.upperBound) }
+  /// Whether the record can be discarded: the penalty has drained, and the last suspension is so long ago that the next
+  /// suspension would have the minimum length anyway.
+  func isForgiven(now: Int64) -> Bool { now > max(penaltyEnd, suspensionEnd + Self.suspensionLengths.upperBound) }
 
-  /// Delays also count during a pause, so a member that stays slow never gets another try at the writers' expense.
+  /// Records that the member received a write `delay` milliseconds after a quorum had stored it. Delays also count
+  /// during a suspension and extend it, so a member that stays slow gets no new lease with which to delay the writers.
   ///
-  /// - Parameter holders: all together may take a tenth of the time
+  /// - Parameter holders: the number of followers that hold or want a lease. Together they may delay commits for a
+  ///   tenth of the time.
   mutating func charge(delay: Int64, holders: Int, now: Int64) {
     let weight: Int64 = 10 * Int64(max(2, holders))
-    let limit: Int64 = now + Self.debtMax * weight
-    let end: Int64 = max(paidOffAt, now) + (delay - Self.toleratedDelay) * weight
-    paidOffAt = min(end, limit)
+    let limit: Int64 = now + Self.excessDelayMax * weight
+    let end: Int64 = max(penaltyEnd, now) + (delay - Self.toleratedDelay) * weight
+    penaltyEnd = min(end, limit)
     if end > limit { suspend(because: .slow, now: now) }
   }
 
   mutating func suspend(because reason: LeaseStanding, now: Int64) {
-    guard now >= pauseEnd else {
-      pauseEnd = max(pauseEnd, now + Self.pauses.lowerBound)
+    guard now >= suspensionEnd else {
+      suspensionEnd = max(suspensionEnd, now + Self.suspensionLengths.lowerBound)
       return
     }
-    pause = now > pauseEnd + Self.pauses.upperBound ? Self.pauses.lowerBound : min(2 * pause, Self.pauses.upperBound)
-    (pauseEnd, cause) = (now + pause, reason)
+    let isFirstInLongTime: Bool = now > suspensionEnd + Self.suspensionLengths.upperBound
+    if isFirstInLongTime {
+      suspensionLength = Self.suspensionLengths.lowerBound
+    } else {
+      suspensionLength = min(2 * suspensionLength, Self.suspensionLengths.upperBound)
+    }
+    suspensionEnd = now + suspensionLength
+    cause = reason
   }
 }

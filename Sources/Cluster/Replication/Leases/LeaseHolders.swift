@@ -1,47 +1,58 @@
 import TernQuorum
 
-/// The read leases that a leader has granted (rule 19), without I/O. `ReadLease` is the follower's end. Times are
-/// steady milliseconds.
+/// The read leases that a leader has granted (rule 19). A follower with such a lease, a *holder*, serves linearizable
+/// reads without asking the leader. In return, the leader commits only what every holder has received. `ReadLease` is
+/// the follower's side.
+///
+/// This value does no I/O, and is guarded by the node's lock as part of the `QuorumMachine`. Times are milliseconds on
+/// the steady clock.
 ///
 /// ```
 /// asking ── grant ─▶ holding ── recall ─▶ recalled
-///    ▲─── returned, or run out ──┴────────────┘
+///    ▲─── returned, or expired ──┴────────────┘
 /// ```
 ///
-/// Safety rests on two values. Nothing is committed or published beyond `received`, and the leader lets nobody succeed
-/// it before `end`. Both count a holder until it has returned its lease or that has run out, whatever happens to its
-/// link or to the leadership. Everything else only decides who is worth a lease.
+/// Safety depends on two values. Nothing is committed or published beyond `received`, and the leader lets no other
+/// member succeed it before `end`. Both values count a holder until it has returned its lease or the lease has expired,
+/// whatever happens to its link or to the leadership. The remaining code only decides which followers should get a
+/// lease.
 ///
-/// A holder is a link, not a member: a late message on a former link must not end the lease of the present one.
+/// Holders are identified by their link, not by their member name, because a delayed message on an old link must not
+/// end a lease that was granted on the current link.
 package struct LeaseHolders {
-  /// A longer `tern-lease` does not make a dead holder more expensive.
+  /// The maximum length of a read lease, however long `tern-lease` is. It bounds how long commits stall when a holder
+  /// dies.
   package static let millisecondsMax: Int64 = 200
-  /// A follower that has not asked for this long is forgotten.
+  /// A follower without a lease is forgotten when it has not asked for one for this long.
   private static let askingMilliseconds: Int64 = 1000
-  /// Leases stay off for this long after a write that returns before its commit.
+  /// How long the leader grants no leases after a write that returns before its commit.
   private static let unawaitedMilliseconds: Int64 = 1000
-  /// A member is distant if it answers this many heartbeats in a row late.
+  /// A follower that answers this many heartbeats in a row late is considered too distant for a lease.
   private static let lateBeatsMax: Int = 8
-  /// Heartbeats are more frequent than this. So a leader without an event for this long was busy or suspended.
+  /// The longest normal gap between two events on a leader. Heartbeats are more frequent than this, so a longer gap
+  /// means that the leader itself was busy or suspended.
   private static let idleMillisecondsMax: Int64 = millisecondsMax / 2
 
+  /// A follower that holds a lease or has recently asked for one.
   private struct Holder {
     let link: Int
     let name: MemberName
     var votes: Bool = true
     var choosesIDs: Bool = false
-    /// nil without a lease.
+    /// When the follower's lease expires, or nil if it has no lease.
     var end: Int64?
     var isRecalled: Bool = false
     var received: Int64 = -1
-    /// A quorum has had this offset since that time, and this member lacks it.
+    /// Set while this follower is behind the quorum: it lacks `offset`, which a quorum has stored since the time
+    /// `since`.
     var lag: (offset: Int64, since: Int64)?
     var lateBeats: Int = LeaseHolders.lateBeatsMax
     var askedAt: Int64
-    /// Its own time, in a request without an answer.
-    var request: Int64?
+    /// The timestamp in the follower's unanswered lease request, on the follower's clock. nil if no request waits for
+    /// an answer.
+    var requestTime: Int64?
     var standing: LeaseStanding = .unasked
-    var toldCommit: Int64 = -1
+    var notifiedCommit: Int64 = -1
     var isNoticeDue: Bool = false
 
     mutating func endLease() {
@@ -52,80 +63,88 @@ package struct LeaseHolders {
 
   private var holders: [Holder] = []
   private var records: [MemberName: HolderRecord] = [:]
-  /// Stand-bys come and go under new names, and can be many. So one that stalls the writers pauses the leases of all.
+  /// One shared record for all stand-bys (followers that do not vote). There can be many, and they come and go under
+  /// new names, so a record per name would not protect the writers. A stand-by that stalls commits therefore suspends
+  /// the leases of all stand-bys.
   private var standBys: HolderRecord = HolderRecord()
   private var unawaitedUntil: Int64 = .min
-  /// Why the leader grants nothing at present.
-  private var obstacle: LeaseStanding?
+  /// The reason why the leader currently grants no lease to any follower, or nil if it grants leases.
+  private var generalRefusal: LeaseStanding?
   private var activeAt: Int64 = .min / 2
-  /// How many leases have run out while commits waited for their holders.
+  /// How many leases have expired while commits were waiting for their holders.
   package private(set) var stallCount: Int = 0
 
   package var isEmpty: Bool { holders.isEmpty }
-  /// All holders have the log up to here; `.max` without any.
+  /// The log offset that every holder of a lease has received, or `.max` if no lease is out.
   package var received: Int64 { holders.reduce(.max) { $1.end == nil ? $0 : min($0, $1.received) } }
-  /// When the last lease runs out; nil without any.
+  /// When the last of the granted leases expires, or nil if no lease is out.
   package var end: Int64? { holders.lazy.compactMap(\.end).max() }
-  /// The leader's ids have the remainder 0, and those of holder n have n + 1.
+  /// The class from which the leader chooses new ids. It has the remainder 0, and the holder at index n gets the
+  /// remainder n + 1.
   package var leadersIDClass: IDClass { IDClass(member: 0, of: holders.count + 1) }
   var nextDeadline: Int64? { holders.lazy.compactMap(\.end).min() }
 
+  /// The reason why this follower may not have a lease now, or nil if it may.
   private func refusal(of holder: Holder, now: Int64) -> LeaseStanding? {
-    if let obstacle { return obstacle }
+    if let generalRefusal { return generalRefusal }
     if now < unawaitedUntil { return .unawaitedWrites }
     if holder.lateBeats >= Self.lateBeatsMax { return .distant }
     return (records.isEmpty ? nil : records[holder.name]?.refusal(now: now))
       ?? (holder.votes ? nil : standBys.refusal(now: now))
   }
 
-  private func index(of link: Int) -> Int? { holders.firstIndex { $0.link == link } }
+  private func holderIndex(of link: Int) -> Int? { holders.firstIndex { $0.link == link } }
 
   // MARK: events
 
-  /// - Parameter isPrompt: it has answered the latest heartbeat about as fast as the quorum
+  /// Records a follower's request for a lease. `takeNotice` answers it later.
+  ///
+  /// - Parameter isPrompt: whether the follower answered the latest heartbeat about as fast as the quorum did
   mutating func ask(
-    on link: Int, by name: MemberName, votes: Bool, choosesIDs: Bool, isPrompt: Bool, at theirTime: Int64, now: Int64
+    on link: Int, by name: MemberName, votes: Bool, choosesIDs: Bool, isPrompt: Bool, at followerTime: Int64, now: Int64
   ) {
-    let place: Int = index(of: link) ?? holders.count
-    if place == holders.count { holders.append(Holder(link: link, name: name, askedAt: now)) }
-    holders[place].votes = votes
-    holders[place].choosesIDs = choosesIDs
-    holders[place].askedAt = now
-    holders[place].request = theirTime
-    holders[place].lateBeats = isPrompt ? 0 : holders[place].lateBeats + 1
+    let index: Int = holderIndex(of: link) ?? holders.count
+    if index == holders.count { holders.append(Holder(link: link, name: name, askedAt: now)) }
+    holders[index].votes = votes
+    holders[index].choosesIDs = choosesIDs
+    holders[index].askedAt = now
+    holders[index].requestTime = followerTime
+    holders[index].lateBeats = isPrompt ? 0 : holders[index].lateBeats + 1
   }
 
   mutating func note(received offset: Int64, on link: Int) {
-    if let place: Int = index(of: link) { holders[place].received = max(holders[place].received, offset) }
+    if let index: Int = holderIndex(of: link) { holders[index].received = max(holders[index].received, offset) }
   }
 
+  /// Ends the lease that the follower on this link has returned.
   mutating func takeBack(from link: Int) {
-    guard let place: Int = index(of: link) else { return }
-    guard holders[place].isRecalled else {
-      _ = holders.remove(at: place)
+    guard let index: Int = holderIndex(of: link) else { return }
+    guard holders[index].isRecalled else {
+      _ = holders.remove(at: index)
       return
     }
-    holders[place].endLease()
-    holders[place].request = nil
+    holders[index].endLease()
+    holders[index].requestTime = nil
   }
 
   package mutating func noteUnawaitedWrite(now: Int64) { unawaitedUntil = now + Self.unawaitedMilliseconds }
 
-  /// Returns whether a lease has run out, and a message for the log about each one that commits have waited for.
+  /// Ends the leases whose time is up, and forgets followers and records that are no longer needed. Returns whether any
+  /// lease has expired, and a log message for each expired lease that made commits wait.
   mutating func expire(now: Int64) -> (hasExpired: Bool, stalls: [String]) {
     noteActivity(now: now)
     var hasExpired: Bool = false
     var stalls: [String] = []
-    for place in holders.indices where now >= holders[place].end ?? .max {
-      holders[place].endLease()
+    for index in holders.indices where now >= holders[index].end ?? .max {
+      holders[index].endLease()
       hasExpired = true
-      guard let lag = holders[place].lag, now - lag.since > HolderRecord.toleratedDelay else { continue }
+      guard let lag = holders[index].lag, now - lag.since > HolderRecord.toleratedDelay else { continue }
       reach(LeaseStanding.silent)
       stallCount += 1
       stalls.append(
-        "\(holders[place].name) was silent, so commits waited \(now - lag.since) ms for the end of its read lease")
-      records[holders[place].name, default: HolderRecord()].suspend(because: .silent, now: now)
-      if !holders[place].votes { standBys.suspend(because: .silentStandBy, now: now) }
+        "\(holders[index].name) was silent, so commits waited \(now - lag.since) ms for the end of its read lease")
+      records[holders[index].name, default: HolderRecord()].suspend(because: .silent, now: now)
+      if !holders[index].votes { standBys.suspend(because: .silentStandBy, now: now) }
     }
     holders.removeAll { $0.end == nil && now - $0.askedAt > Self.askingMilliseconds }
     if records.values.contains(where: { $0.isForgiven(now: now) }) {
@@ -134,82 +153,97 @@ package struct LeaseHolders {
     return (hasExpired, stalls)
   }
 
-  /// Only the leases remain, until they run out.
+  /// Called when this node stops leading. Drops the open requests, but keeps the granted leases until they expire,
+  /// because their holders still rely on them.
   mutating func endLeadership() {
     holders.removeAll { $0.end == nil }
-    for place in holders.indices { (holders[place].lag, holders[place].request) = (nil, nil) }
+    for index in holders.indices {
+      holders[index].lag = nil
+      holders[index].requestTime = nil
+    }
   }
 
   // MARK: decisions
 
-  /// Call this after each event of a leader. Returns the links for which a notice has become due.
+  /// Measures how far each follower lags, and returns the links for which a `LeaseNotice` has become due. Call this
+  /// after each event on a leader.
   ///
-  /// - Parameter stored: a quorum has the log up to here
-  mutating func review(stored: Int64, committed: Int64, obstacle: LeaseStanding?, now: Int64) -> [Int] {
-    self.obstacle = obstacle
+  /// - Parameters:
+  ///   - stored: the log offset that a quorum has stored
+  ///   - general: the reason why no follower may have a lease now, or nil if there is no such reason
+  mutating func review(stored: Int64, committed: Int64, refusal general: LeaseStanding?, now: Int64) -> [Int] {
+    generalRefusal = general
     noteActivity(now: now)
     var links: [Int] = []
-    for place in holders.indices {
-      measureLag(at: place, behind: stored, now: now)
-      guard !holders[place].isNoticeDue else { continue }
-      let holds: Bool = holders[place].end != nil && !holders[place].isRecalled
-      let hasNews: Bool =
-        holds && (holders[place].toldCommit < committed || refusal(of: holders[place], now: now) != nil)
-      guard hasNews || holders[place].request != nil else { continue }
-      holders[place].isNoticeDue = true
-      links.append(holders[place].link)
+    for index in holders.indices {
+      measureLag(at: index, behind: stored, now: now)
+      guard !holders[index].isNoticeDue else { continue }
+      let holds: Bool = holders[index].end != nil && !holders[index].isRecalled
+      let needsUpdate: Bool = holds && hasNews(for: holders[index], committed: committed, now: now)
+      guard needsUpdate || holders[index].requestTime != nil else { continue }
+      holders[index].isNoticeDue = true
+      links.append(holders[index].link)
     }
     return links
   }
 
-  /// The leader's own pause is not a holder's fault: its answer may have waited in the socket.
-  private mutating func noteActivity(now: Int64) {
-    guard now - exchange(&activeAt, with: now) > Self.idleMillisecondsMax else { return }
-    for place in holders.indices { holders[place].lag?.since = now }
+  /// Whether a holder must be told of a new commit offset, or that its lease is recalled.
+  private func hasNews(for holder: Holder, committed: Int64, now: Int64) -> Bool {
+    holder.notifiedCommit < committed || refusal(of: holder, now: now) != nil
   }
 
-  private mutating func measureLag(at place: Int, behind stored: Int64, now: Int64) {
-    if let lag = holders[place].lag, holders[place].received >= lag.offset {
-      holders[place].lag = nil
+  /// Restarts the measurement of each follower's lag if the leader itself has been stalled. Such a delay is not the
+  /// follower's fault, since its answer may have been waiting in the socket.
+  private mutating func noteActivity(now: Int64) {
+    guard now - exchange(&activeAt, with: now) > Self.idleMillisecondsMax else { return }
+    for index in holders.indices { holders[index].lag?.since = now }
+  }
+
+  private mutating func measureLag(at index: Int, behind stored: Int64, now: Int64) {
+    if let lag = holders[index].lag, holders[index].received >= lag.offset {
+      holders[index].lag = nil
       if now - lag.since > HolderRecord.toleratedDelay {
-        records[holders[place].name, default: HolderRecord()].charge(
+        records[holders[index].name, default: HolderRecord()].charge(
           delay: now - lag.since, holders: holders.count, now: now)
       }
     }
-    if holders[place].lag == nil, holders[place].received < stored { holders[place].lag = (stored, now) }
+    if holders[index].lag == nil, holders[index].received < stored { holders[index].lag = (stored, now) }
   }
 
   func hasNotice(for link: Int) -> Bool { holders.contains { $0.link == link && $0.isNoticeDue } }
 
-  /// Call this only when the link has been given the whole log.
+  /// Decides whether to grant, renew or recall the lease on this link, and returns the notice to send. Call this only
+  /// after the whole log has been handed to the link, so that the notice arrives after all earlier writes.
   ///
-  /// - Parameter leaseEnd: that of the leader's own lease, which no grant may outlast
-  mutating func takeNotice(for link: Int, _ point: CommitPoint, leaseEnd: Int64, now: Int64, _ plants: QuorumPlants)
+  /// - Parameter leaseEnd: the end of the leader's own lease, which no read lease may outlast
+  mutating func takeNotice(for link: Int, point: CommitPoint, leaseEnd: Int64, now: Int64, plants: QuorumPlants)
     -> LeaseNotice?
   {
-    guard let place: Int = index(of: link) else { return nil }
-    var holder: Holder = holders[place]
-    defer { holders[place] = holder }
-    (holder.isNoticeDue, holder.toldCommit) = (false, point.committed)
+    guard let index: Int = holderIndex(of: link) else { return nil }
+    var holder: Holder = holders[index]
+    defer { holders[index] = holder }
+    holder.isNoticeDue = false
+    holder.notifiedCommit = point.committed
     var order: LeaseNotice.Order = .none
     var idClass: IDClass?
-    let request: Int64? = holder.request.take()
+    let requestTime: Int64? = holder.requestTime.take()
     if let refusal: LeaseStanding = refusal(of: holder, now: now) {
       holder.standing = refusal
       if holder.end != nil, !exchange(&holder.isRecalled, with: true) { order = .recall }
-    } else if let request, !holder.isRecalled {
+    } else if let requestTime, !holder.isRecalled {
       let end: Int64 = min(max(leaseEnd, now), now + QuorumMachine.lessMargin(Self.millisecondsMax))
       let milliseconds: Int64 = QuorumMachine.lessMargin(end - now)
       holder.standing = milliseconds > 0 ? .held : .unsteadyLeader
       if milliseconds > 0 {
-        // It cannot use a new lease before it has all that precedes the grant.
+        // A new holder counts as having the whole current log. That is safe because the grant follows the log in the
+        // stream, so the follower cannot use the lease any earlier.
         if holder.end == nil { holder.received = point.received }
         if holder.votes || !plants.has(.forgetsStandBy) { holder.end = max(holder.end ?? end, end) }
-        order = .grant(askedAt: request, milliseconds: milliseconds)
-        if holder.choosesIDs { idClass = IDClass(member: place + 1, of: holders.count + 1) }
+        order = .grant(askedAt: requestTime, milliseconds: milliseconds)
+        if holder.choosesIDs { idClass = IDClass(member: index + 1, of: holders.count + 1) }
       }
     }
-    if holder.standing != holders[place].standing { reach(holder.standing) }
+    if holder.standing != holders[index].standing { reach(holder.standing) }
     return LeaseNotice(committed: point.committed, standing: holder.standing, order: order, idClass: idClass)
   }
 }

@@ -1,31 +1,37 @@
 import TernQuorum
 
-/// Whether a follower has a read lease, or why not. The raw values are sent between members.
+/// Whether a follower holds a read lease, or why it does not. The raw values are sent between members, so they must not
+/// change.
 package enum LeaseStanding: Int64, CoveredCase {
   case held = 0
-  /// It has not read lately, or cannot reach its leader.
+  /// The follower has not asked for a lease, because it has had no reads lately or cannot reach its leader.
   case unasked
-  /// `tern-read-leases no`, or a leader of an earlier release.
+  /// Leases are turned off with `tern-read-leases no`, or the leader runs an earlier release that does not offer them.
   case disabled
-  /// The leader lacks its own lease, or hands over.
+  /// The leader has no valid lease of its own, or is handing over its leadership.
   case unsteadyLeader
-  /// The program makes writes that return before their commit.
+  /// Leases are off for now, because the program has recently made writes that return before they are committed.
   case unawaitedWrites
-  /// Its round trip is much longer than the quorum's.
+  /// The follower's round trip to the leader takes much longer than the quorum's, so a lease would slow down every
+  /// write.
   case distant
-  /// It has delayed commits again and again.
+  /// The follower's leases are suspended because it has repeatedly delayed commits.
   case slow
-  /// Commits have waited until its last lease ran out.
+  /// The follower's leases are suspended because it stopped responding, and commits had to wait until its lease
+  /// expired.
   case silent
-  /// The same happened to another stand-by.
+  /// The leases of all stand-bys are suspended, because another stand-by stopped responding and commits had to wait
+  /// until its lease expired.
   case silentStandBy
 }
 
-/// A leader's message to a follower that has asked for a read lease. It follows the whole log in the stream.
+/// A leader's message to a follower that has asked for a read lease. It reports the commit offset, and may grant or
+/// recall the lease. In the replication stream it comes after everything that the leader has logged so far.
 package struct LeaseNotice: Equatable, Sendable {
   package enum Order: Equatable, Sendable {
     case none
-    /// `askedAt` is the follower's own time, from its request.
+    /// Grants a lease that lasts for `milliseconds` from `askedAt`, which is the timestamp from the follower's request,
+    /// on the follower's clock.
     case grant(askedAt: Int64, milliseconds: Int64)
     case recall
   }
@@ -33,7 +39,8 @@ package struct LeaseNotice: Equatable, Sendable {
   package let committed: Int64
   package let standing: LeaseStanding
   package let order: Order
-  /// Comes with a grant, unless the leader or the follower runs 0.6.0.
+  /// The class from which the follower may choose new ids. It is set only in a grant, and only if neither the leader
+  /// nor the follower runs release 0.6.0.
   package let idClass: IDClass?
 
   package init(committed: Int64, standing: LeaseStanding, order: Order, idClass: IDClass? = nil) {

@@ -1,34 +1,45 @@
 package import TernQuorum
 
-/// A follower's read lease (rule 19), without I/O. `LeaseHolders` is the leader's end. Times are steady milliseconds.
+/// A follower's read lease (rule 19), which lets it serve linearizable reads without asking the leader. `LeaseHolders`
+/// is the leader's side. This value does no I/O, and is guarded by the node's lock. Times are milliseconds on the
+/// steady clock.
 ///
-/// Until `end`, nobody has seen a write that is missing from this member's log. A lease counts from its request, since
-/// the grant may have been under way for any time.
+/// Until `end`, no client anywhere has seen a write that is missing from this member's log. A lease is counted from the
+/// moment when it was requested, because the grant may have been delayed in the network for any length of time.
 package struct ReadLease {
-  /// A member asks for leases for this long after a read.
+  /// How long a follower keeps asking for leases after its last read.
   private static let wantedMilliseconds: Int64 = 60_000
-  /// The acknowledgement after a sync also says what has been received. Only a slower disk needs a message of its own.
+  /// The milliseconds for which a follower waits before it reports received data in a separate message. The
+  /// acknowledgement that follows a disk sync carries the same information, so the separate message is needed only if
+  /// the disk is slower than this.
   private static let reportDelay: Int64 = 3
 
   package private(set) var end: Int64 = .min
-  /// From the latest grant; nil if that leader cannot check ids that were chosen under a lease.
+  /// The class from which this follower may choose new ids, from the latest grant. nil if the leader that granted the
+  /// lease cannot check ids chosen this way.
   package private(set) var idClass: IDClass?
-  /// The stream on which it has asked; nil if the leader expects nothing from this member.
+  /// The replication link on which this follower has asked for a lease. nil if it has not asked or has returned the
+  /// lease, so that the leader expects no reports from it.
   package private(set) var link: Int?
   private var wantedUntil: Int64 = .min
-  /// Grants for earlier requests are void, since the leader may have taken the lease back after it sent them.
+  /// When this follower last returned its lease. Grants for requests up to this time are ignored, because the leader
+  /// may have sent them before it processed the return, and no longer honours them.
   private var returnedAt: Int64 = .min
-  private var answer: LeaseStanding = .unasked
+  private var lastStanding: LeaseStanding = .unasked
   private var reported: Int64 = -1
-  /// When to tell the leader what has been received.
+  /// The time at which to report the received offset to the leader, or nil if no report is pending.
   package private(set) var reportTime: Int64?
-  /// By how much the leader's clock may be ahead of the time by which keys expire here; nil until it is measured.
+  /// The milliseconds by which the leader's clock may be ahead of the clock that this follower uses to expire keys. nil
+  /// until the difference has been measured.
   package var clockMargin: Int64?
 
   package init() {}
 
   package func standing(now: Int64) -> LeaseStanding {
-    now < end ? .held : now >= wantedUntil ? .unasked : answer == .held ? .unsteadyLeader : answer
+    if now < end { return .held }
+    if now >= wantedUntil { return .unasked }
+    // If the leader's last notice granted a lease that has expired since, the leader has failed to renew it.
+    return lastStanding == .held ? .unsteadyLeader : lastStanding
   }
 
   package mutating func noteRead(now: Int64) { wantedUntil = now + Self.wantedMilliseconds }
@@ -45,17 +56,21 @@ package struct ReadLease {
     reportTime = nil
   }
 
-  /// Call this when the log and the snapshots have all that preceded the notice. A recall needs `giveUp`.
+  /// Takes a notice from the leader, and extends the lease if the notice is a valid grant. Call this only when the log
+  /// and the published snapshots contain everything that preceded the notice. For a recall, the caller must also call
+  /// `giveUp`.
   package mutating func take(_ notice: LeaseNotice, now: Int64, plants: QuorumPlants = []) {
-    answer = notice.standing
-    guard link != nil, case .grant(let askedAt, let milliseconds) = notice.order, askedAt > returnedAt, askedAt <= now
-    else { return }
+    lastStanding = notice.standing
+    guard link != nil, case .grant(let askedAt, let milliseconds) = notice.order else { return }
+    let answersValidRequest: Bool = askedAt > returnedAt && askedAt <= now
+    guard answersValidRequest else { return }
     idClass = notice.idClass
-    end = max(
-      end, (plants.has(.countsLeaseFromGrant) ? now : askedAt) + min(milliseconds, LeaseHolders.millisecondsMax))
+    let start: Int64 = plants.has(.countsLeaseFromGrant) ? now : askedAt
+    end = max(end, start + min(milliseconds, LeaseHolders.millisecondsMax))
   }
 
-  /// Returns the stream on which to tell the leader, after all readers know.
+  /// Ends the lease. Returns the link on which the leader must be told, or nil if no lease was requested. The caller
+  /// must stop readers from using the lease before it tells the leader.
   package mutating func giveUp(now: Int64) -> Int? {
     if link != nil { reach(LeaseStanding.unasked) }
     end = .min
@@ -64,7 +79,8 @@ package struct ReadLease {
     return link.take()
   }
 
-  /// Call this after each event. Returns whether to report the end of the log now.
+  /// Returns whether the follower must now report the offset `received` to the leader in a separate message. Call this
+  /// after each event.
   package mutating func takeReport(received: Int64, acknowledged: Int64, now: Int64) -> Bool {
     if acknowledged > reported { noteReport(of: acknowledged) }
     guard received > reported else { return false }

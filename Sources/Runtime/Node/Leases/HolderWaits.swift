@@ -1,5 +1,6 @@
-/// Replies that need no commit, but must wait until all holders of read leases have the log up to an offset (rule 20).
-/// A lease runs out, so each wait ends.
+/// The leader's replies that need not wait for a commit, but must wait until every follower with a read lease has
+/// received the log up to some offset (rule 20). Every wait ends, because the lease of an unresponsive follower
+/// expires. Guarded by the node's lock.
 struct HolderWaits {
   private var waits: [(offset: Int64, completion: () -> Void)] = []
 

@@ -1,9 +1,9 @@
 package import TernReplication
 
-/// What INFO, the metrics and the doctor say about a follower's read lease.
+/// The texts with which INFO, the metrics and the doctor describe the state of a follower's read lease.
 package enum LeaseReport {
   package static let infoField: String = "tern_read_lease"
-  /// The values of that field.
+  /// All values that the INFO field `tern_read_lease` can have.
   package static let names: [String] = LeaseStanding.allCases.map(name)
 
   package static func name(of standing: LeaseStanding) -> String {
@@ -20,7 +20,8 @@ package enum LeaseReport {
     }
   }
 
-  /// A predicate for the doctor; nil if the lease is held, unwanted, or only missing for a moment.
+  /// The doctor's explanation of why a follower has no read lease, as a sentence without its subject. nil if there is
+  /// nothing to report: the lease is held, unwanted, or only missing briefly.
   static func finding(about standing: LeaseStanding) -> String? {
     let cause: String? =
       switch standing {

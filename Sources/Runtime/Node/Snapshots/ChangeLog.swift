@@ -1,9 +1,12 @@
 internal import Synchronization
 package import TernEngine
 
-/// The latest changes of a node in their order, for any thread. It keeps one to two megabytes of them.
+/// The keys and index entries that a node has changed most recently, in order. A read uses it to find out whether an
+/// uncommitted change touches the data that it has read. The log keeps the last one to two megabytes of changes. A
+/// mutex guards them, so any thread may read the log.
 package final class ChangeLog: Sendable {
-  /// A place between two changes: the numbers of keys and of bytes of entries before it.
+  /// A position between two changes, given as the number of keys and the number of bytes of index entries that precede
+  /// it.
   package struct Mark: Equatable, Sendable {
     fileprivate var keys: Int = 0
     fileprivate var entries: Int = 0
@@ -12,13 +15,14 @@ package final class ChangeLog: Sendable {
   private struct State {
     var changes: ChangeSet = ChangeSet()
     var start: Mark = Mark()
-    /// The next trim ends here.
+    /// The next trim discards the changes before this mark. It happens once a megabyte of changes follows the mark.
     var middle: Mark = Mark()
 
     var end: Mark { Mark(keys: start.keys + changes.keys.count, entries: start.entries + changes.entries.count) }
 
     mutating func trim() {
-      guard 8 * (end.keys - middle.keys) + end.entries - middle.entries > ChangeRecorder.bytesMax else { return }
+      let bytesAfterMiddle: Int = 8 * (end.keys - middle.keys) + end.entries - middle.entries
+      guard bytesAfterMiddle > ChangeRecorder.bytesMax else { return }
       changes.keys.removeFirst(middle.keys - start.keys)
       changes.entries.removeFirst(middle.entries - start.entries)
       start = middle
@@ -28,7 +32,7 @@ package final class ChangeLog: Sendable {
 
   private let state: Mutex<State> = Mutex(State())
 
-  /// Returns the new end.
+  /// Adds changes to the log, and returns the mark that follows them.
   func append(_ changes: ChangeSet) -> Mark {
     guard !changes.isUnbounded else { return addGap() }
     return state.withLock { state in
@@ -39,7 +43,8 @@ package final class ChangeLog: Sendable {
     }
   }
 
-  /// Unknown changes follow all earlier marks. Returns the new end.
+  /// Records that unknown changes have happened, so that any range that starts at an earlier mark is reported as
+  /// unbounded. Returns the mark that follows the gap.
   func addGap() -> Mark {
     state.withLock { state in
       let next = Mark(keys: state.end.keys + 1, entries: state.end.entries)
@@ -48,7 +53,8 @@ package final class ChangeLog: Sendable {
     }
   }
 
-  /// The result is unbounded if some of them are no longer known.
+  /// Returns the changes between two marks. If the log no longer has all of them, the result is unbounded, which means
+  /// that anything may have changed.
   package func changes(from first: Mark, to last: Mark) -> ChangeSet {
     var found = ChangeSet()
     guard first.keys < last.keys || first.entries < last.entries else { return found }

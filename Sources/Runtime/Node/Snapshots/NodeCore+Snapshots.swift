@@ -2,21 +2,25 @@ internal import TernEngine
 internal import TernQuorum
 internal import TernReplication
 
-/// Tells the `SnapshotPublisher` what has happened to its node.
+// Connects the `SnapshotPublisher` to its node: it tells the publisher when the data, the commit offset or a lease have
+// changed, and provides snapshots to reads that have taken the lock. All of this runs under the node's lock.
+
 extension NodeCore {
   private static let inquiryMilliseconds: Int64 = 1000
 
   private var publisher: SnapshotPublisher { program.snapshots }
 
   private var servesSnapshots: Bool {
-    (offersQuorum ? leads || isConnectedToPrimary : !status.awaitsFirstSync) && SnapshotSource(engine).allowsReads
+    let hasUsableData: Bool = offersQuorum ? leads || isConnectedToPrimary : !status.awaitsFirstSync
+    return hasUsableData && SnapshotSource(engine).allowsReads
   }
 
   private var moment: SnapshotPublisher.Moment {
-    let end = PublishedSnapshot.Place(history: history.replid, offset: engine.log.endOffset)
+    let end = PublishedSnapshot.LogPoint(history: history.replid, offset: engine.log.endOffset)
     return SnapshotPublisher.Moment(end: end, isServing: servesSnapshots, hasQuorum: offersQuorum)
   }
 
+  /// The log offset up to which a linearizable read must include all writes.
   private func requiredOffset(_ point: CommitPoint) -> Int64 {
     publisher.plants(.ignoresUnawaitedWrites) ? point.committed : point.published
   }
@@ -26,25 +30,30 @@ extension NodeCore {
     publishStanding()
   }
 
-  /// For a node without a quorum, which may have no log that could grow.
+  /// Publishes the latest changes on a node without a quorum. Such a node may keep no log, so it cannot rely on the
+  /// log's growth to trigger `captureSnapshot`.
   @inline(never)
   func captureWithoutQuorum() {
     guard !offersQuorum else { return }
     if publisher.isIdle, SnapshotSource(engine).isAtRest { return publisher.changes.passToObserver() }
     captureSnapshot()
-    // Replaced values would otherwise count against the memory limit of the next write.
+    // Free old snapshots now. Otherwise the overwritten values that they hold would count against the memory limit at
+    // the next write.
     if publisher.isPublishing { publisher.releaseReturned() }
   }
 
-  /// The present data, for a read that the board could not serve. No transaction may be open.
+  /// Returns a snapshot of the current data, for a read that found no suitable snapshot on the board. No transaction
+  /// may be open.
   ///
-  /// - Parameter isAwaited: otherwise publishing may stay paused until the next tick
+  /// - Parameter isAwaited: whether the caller awaits the read. An awaited read always resumes publishing. After a
+  ///   synchronous read, publishing may stay paused until the next tick.
   package func takePresent(isAwaited: Bool = true) -> ReadBasis {
     let moment: SnapshotPublisher.Moment = moment
-    if isAwaited || quorum != nil || publisher.isWorthResuming { resumePublishing(at: moment) }
+    let resumes: Bool = isAwaited || quorum != nil || publisher.isWorthResuming
+    if resumes { resumePublishing(at: moment) }
     let pause = PublishedSnapshot.Pause(
       awaitsFirstSync: status.awaitsFirstSync, announcesMisses: SnapshotSource(engine).announcesMisses)
-    let snapshot: PublishedSnapshot = publisher.present(moment, pause)
+    let snapshot: PublishedSnapshot = publisher.present(moment, pause: pause)
     engine.programCalls &+= 1
     guard offersQuorum else { return ReadBasis(snapshot: snapshot) }
     return publisher.basis(of: snapshot, committed: quorum?.point.confirmed ?? -1)
@@ -58,13 +67,18 @@ extension NodeCore {
     publishStanding()
   }
 
-  /// As `hasCommitted`, but a follower also uses the answers to its questions.
+  /// Whether the data at `position` are committed, or nil if a failover has replaced them. Unlike `hasCommitted`, a
+  /// follower also uses the commit offsets from the leader's answers to its questions, which arrive sooner than the
+  /// replication stream reports them.
   package func isConfirmed(_ position: HistoryPosition) -> Bool? {
-    hasCommitted(position).map { $0 || offersQuorum && position.offset <= quorum?.point.confirmed ?? -1 }
+    guard let isCommitted: Bool = hasCommitted(position) else { return nil }
+    if isCommitted { return true }
+    return offersQuorum && position.offset <= quorum?.point.confirmed ?? -1
   }
 
-  /// A call that asks the leader about a commit, and wakes those who await a movement. A quiet leader would only report
-  /// the commit with its next beat. Returns nil if this node cannot ask.
+  /// Returns a call that asks the leader whether `position` is committed, and then wakes all tasks that wait for this
+  /// node's position to change. Without the call, an idle leader would report the commit only with its next periodic
+  /// heartbeat. Returns nil if this node leads, or cannot send calls through a relay.
   package func inquiry(about position: HistoryPosition) -> ProgramCall? {
     guard !leads, relay?.carriesProgram == true else { return nil }
     return ProgramCall(.commit(position), withinMilliseconds: Self.inquiryMilliseconds) {
@@ -73,11 +87,12 @@ extension NodeCore {
     }
   }
 
-  /// No other member can lead at this moment.
+  /// Whether this node leads and has a valid lease, so that no other member can be the leader at this moment.
   package var holdsLease: Bool { leads && !lacksLease(steadyTime) }
 
-  /// Precedes work that may take long. A read since the last event ends a pause now, so that the next ones do not wait
-  /// for that work. Without a quorum, those commands also see the counters of all earlier reads.
+  /// Called before commands run, since they may hold the lock for long. If publishing is paused and a read has been
+  /// attempted since the last event, publishing resumes now, so that further reads need not wait for the lock. On a
+  /// node without a quorum, this also updates the statistics, so that the commands see the counts of all earlier reads.
   func willRunCommands() {
     if !publisher.isPublishing {
       captureSnapshot()
@@ -86,12 +101,14 @@ extension NodeCore {
     }
   }
 
+  /// Publishes the current data, and replaces an unchanged snapshot if it keeps freed memory from being reused.
   func renewSnapshot() {
     publisher.capture(moment, renews: true)
     publishStanding()
   }
 
-  /// The commit offset, the lease or the gates may have changed.
+  /// Updates the board with the snapshots that reads may use now. Call this whenever the commit offset, a lease, or the
+  /// engine's permission to serve reads may have changed.
   func publishStanding() {
     if quorum != nil { publisher.board.busyLease.post(busyStanding) }
     guard publisher.isPublishing else { return }
@@ -110,6 +127,7 @@ extension NodeCore {
       as: .leader(committed: point.committed, required: requiredOffset(point), leaseEnd: quorum.leadership.leaseEnd))
   }
 
+  /// The facts that the `BusyLease` needs. nil unless this member leads and has committed something in its epoch.
   private var busyStanding: BusyLease.Standing? {
     guard let epoch: UInt64 = leadingEpoch, let quorum, let committed: Int64 = quorum.committed,
       let membership: QuorumMembership = quorum.machine?.membership
@@ -122,7 +140,8 @@ extension NodeCore {
       time: steadyTime)
   }
 
-  /// A follower's part of a `BusyLease`.
+  /// Handles `REPLCONF TERN-LEASE` on a follower. It renews the lease of a busy leader, and takes the commit offset
+  /// that comes with the request. See `BusyLease`.
   func grantBusyLease(_ call: Call) throws(CommandError) {
     guard call.count == 7 else { throw .syntax }
     let epoch: UInt64 = UInt64(clamping: try call.integer(3))
@@ -132,9 +151,8 @@ extension NodeCore {
     let follows: Bool =
       quorum?.machine?.role == .following(epoch: epoch) && ReplicationID(call[2].buffer) == history.replid
     let now: Int64 = steadyTime
-    guard let quorum,
-      follows && quorum.machine?.acknowledgement(now: now) != nil || publisher.plants(.grantsAnyLease)
-    else {
+    let grantsLease: Bool = follows && quorum?.machine?.acknowledgement(now: now) != nil
+    guard let quorum, grantsLease || publisher.plants(.grantsAnyLease) else {
       throw CommandError("STALEEPOCH this member does not follow epoch \(epoch)")
     }
     quorum.relay?.follower.takeBusyReport(epoch: epoch, committed: committed, required: required, answering: answered)
@@ -144,7 +162,8 @@ extension NodeCore {
     call.reply.integer(publisher.counts.asked)
   }
 
-  /// The latest write returns before its commit. Linearizable reads must include it all the same.
+  /// Records that the latest write returns to its caller before it is committed. Linearizable reads must include such a
+  /// write even though it is uncommitted.
   package func noteUnawaitedWrite() { noteUnawaitedWrite(upTo: engine.log.endOffset) }
 
   func noteUnawaitedWrite(upTo end: Int64) {
@@ -153,11 +172,11 @@ extension NodeCore {
     publishStanding()
   }
 
-  /// For a follower's question: the epoch, the commit offset, and the offset that a linearizable read must include. nil
-  /// without a lease.
+  /// The leader's answer to a follower that asks for the commit offset: the epoch, the commit offset, and the offset
+  /// that a linearizable read must include. nil unless this node leads and has a valid lease.
   var commitReport: [Int64]? {
-    guard let epoch: UInt64 = leadingEpoch, let quorum, let committed: Int64 = quorum.committed, !lacksLease(steadyTime)
-    else { return nil }
+    guard let epoch: UInt64 = leadingEpoch, let quorum else { return nil }
+    guard let committed: Int64 = quorum.committed, !lacksLease(steadyTime) else { return nil }
     return [Int64(clamping: epoch), committed, requiredOffset(quorum.point)]
   }
 }

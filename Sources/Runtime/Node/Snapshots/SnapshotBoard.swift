@@ -2,38 +2,46 @@ internal import Synchronization
 package import TernEngine
 internal import TernReplication
 
-/// Where the program's threads find the snapshots of a `SnapshotPublisher`, without the node's lock. Times are
-/// `NodeCore.steadyTime`.
+/// The point of exchange between the `SnapshotPublisher` and the program's threads. The publisher posts snapshots here.
+/// Readers pick them up without the node's lock, and leave their statistics and side effects for the publisher to
+/// apply.
+///
+/// The board's own mutex and atomics guard its state. Times are milliseconds of `NodeCore.steadyTime`.
 package final class SnapshotBoard: Sendable {
   package enum Freshness: Equatable, Sendable {
     case local
-    /// Everything that was acknowledged until this many milliseconds ago.
+    /// The snapshot must include every write that was acknowledged more than this many milliseconds ago.
     case behind(Int64)
     case linearizable
   }
 
   package enum Lookup: Sendable {
     case found(ReadBasis)
-    /// `Relay.askForSnapshot` provides one.
+    /// The reader must ask the leader for its commit offset with `Relay.askForSnapshot`, which then provides a
+    /// snapshot.
     case needsLeader
+    /// The reader must take the node's lock to get a snapshot.
     case needsLock
   }
 
-  /// How a member knows what is committed.
+  /// The node's evidence that a snapshot is up to date.
   enum Confirmation {
     case none
-    /// It leads, and no other member can until this time.
+    /// This node leads, and its lease guarantees that no other member can lead before `until`.
     case lease(ReadBasis, until: Int64)
-    /// It follows, and has everything that was acknowledged before this time.
+    /// This node follows, and must ask the leader before a linearizable read. It has every write that was acknowledged
+    /// before `freshAt`, if that time is known.
     case leader(freshAt: Int64?)
-    /// It follows, and has everything that is acknowledged until this time (rule 19).
+    /// This node follows and holds a read lease: before `until`, no write is acknowledged unless this node has received
+    /// it (rule 19).
     case readLease(ReadBasis, until: Int64)
   }
 
-  /// A side effect of a read, which needs the node's lock.
+  /// A side effect of a read that must be applied under the node's lock, such as telling eviction that a key was
+  /// accessed.
   package typealias Chore = @Sendable (Engine) -> Void
 
-  /// What readers have done since the publisher last looked.
+  /// What readers have done since the publisher last called `settle`.
   struct Usage {
     var isWanted: Bool = false
     var reads: Int64 = 0
@@ -42,7 +50,7 @@ package final class SnapshotBoard: Sendable {
 
   private struct State {
     var newest: PublishedSnapshot?
-    var end: PublishedSnapshot.Place?
+    var end: PublishedSnapshot.LogPoint?
     var confirmation: Confirmation = .none
     var usage: Usage = Usage()
     var hasFreshRead: Bool = false
@@ -60,7 +68,10 @@ package final class SnapshotBoard: Sendable {
 
   // MARK: readers
 
-  /// - Parameter time: any moment since the read has begun
+  /// Looks for a published snapshot that is fresh enough. The lookup also tells the publisher that snapshots are still
+  /// wanted.
+  ///
+  /// - Parameter time: any moment between the start of the read and now
   package func find(_ freshness: Freshness, at time: Int64) -> Lookup {
     state.withLock { state in
       state.usage.isWanted = true
@@ -82,33 +93,39 @@ package final class SnapshotBoard: Sendable {
     }
   }
 
-  /// The present data, if they are known to include a position.
+  /// Returns the newest published snapshot if it is known to include `position`, and `needsLock` otherwise.
   package func find(including position: HistoryPosition) -> Lookup {
     let history: ReplicationID? = ReplicationID(position.replid)
     return state.withLock { state in
       state.usage.isWanted = true
-      guard let newest: PublishedSnapshot = state.newest, let end: PublishedSnapshot.Place = state.end,
-        end.history == history,
-        end.offset >= position.offset, state.usage.chores.count < Self.choresMax
-      else { return .needsLock }
+      guard let newest: PublishedSnapshot = state.newest, let end: PublishedSnapshot.LogPoint = state.end else {
+        return .needsLock
+      }
+      let includesPosition: Bool = end.history == history && end.offset >= position.offset
+      guard includesPosition, state.usage.chores.count < Self.choresMax else { return .needsLock }
       state.usage.reads &+= 1
       return .found(ReadBasis(snapshot: newest))
     }
   }
 
-  /// The present data, if they are published anyway.
+  /// The newest published snapshot, or nil while publishing is paused. Unlike `find`, this does not count as a read,
+  /// and so does not keep publishing going.
   package var newest: PublishedSnapshot? { state.withLock { $0.newest } }
 
-  /// `Engine.leaderClockOffset`
+  /// The milliseconds to add to this node's wall clock so that keys expire by the leader's clock. This is a copy of
+  /// `Engine.leaderClockOffset` that needs no lock.
   package var leaderClockOffset: Int64 { clockOffset.load(ordering: .relaxed) }
 
-  /// False if MONITOR must show each command, or if another node evicts keys and must see each access.
+  /// Whether commands that are addressed to the leader may be answered from a snapshot. False if MONITOR must show each
+  /// command, or if another node evicts keys and so must see each access.
   package var servesCommands: Bool { allowsCommands.load(ordering: .relaxed) }
 
-  /// `SnapshotSource.countsAccesses`
+  /// Whether reads must report the keys that they access, because the eviction policy uses them. This is a copy of
+  /// `SnapshotSource.countsAccesses` that needs no lock.
   package var countsAccesses: Bool { wantsAccesses.load(ordering: .relaxed) }
 
-  /// For reads that got their snapshot from a question.
+  /// Adds reads to the statistics. This is for reads that got their snapshot by asking the leader, since `find` has not
+  /// counted them.
   package func count(reads: Int) { state.withLock { $0.usage.reads &+= Int64(reads) } }
 
   package func count(hits found: Int64 = 0, misses missed: Int64 = 0) {
@@ -116,13 +133,14 @@ package final class SnapshotBoard: Sendable {
     if missed > 0 { misses.wrappingAdd(missed, ordering: .relaxed) }
   }
 
-  /// Runs `chore` under the lock soon. While too many are waiting, lookups send their readers to the lock.
+  /// Queues `chore` to run under the node's lock at the next `settle`. While the queue is full, lookups return
+  /// `needsLock`, which keeps it from growing further.
   package func add(_ chore: @escaping Chore) { state.withLock { $0.usage.chores.append(chore) } }
 
   // MARK: the publisher
 
   func post(
-    newest: PublishedSnapshot?, upTo end: PublishedSnapshot.Place?, _ confirmation: Confirmation,
+    newest: PublishedSnapshot?, upTo end: PublishedSnapshot.LogPoint?, confirmation: Confirmation,
     clockOffset offset: Int64
   ) {
     clockOffset.store(offset, ordering: .relaxed)
@@ -133,14 +151,17 @@ package final class SnapshotBoard: Sendable {
     }
   }
 
-  /// Returns whether a linearizable read has begun since the last call.
+  /// Returns whether any linearizable read has looked for a snapshot since the last call of this method.
   func takeFreshRead() -> Bool { state.withLock { exchange(&$0.hasFreshRead, with: false) } }
 
+  /// Stops reads under this follower's read lease at once. Later linearizable reads must ask the leader.
   func endFollowerLease() {
     state.withLock { if case .readLease = $0.confirmation { $0.confirmation = .leader(freshAt: nil) } }
   }
 
-  /// Carries out the side effects of reads. Returns whether there has been a read since the last call.
+  /// Applies the statistics and queued side effects of reads to the engine, and refreshes the board's copies of the
+  /// engine's settings. Returns whether any reader has looked for a snapshot since the last call. The caller holds the
+  /// node's lock.
   func settle(in engine: Engine) -> Bool {
     let usage: Usage = state.withLock { exchange(&$0.usage, with: Usage()) }
     SnapshotSource(engine).count(

@@ -3,39 +3,42 @@ internal import TernEngine
 internal import TernQuorum
 internal import TernReplication
 
-/// Publishes a node's data for reads without the lock (rule 15).
+/// Publishes snapshots of a node's data on a `SnapshotBoard`, so that reads need not take the node's lock (rule 15).
+/// The publisher itself is guarded by that lock.
 ///
-/// It takes a snapshot whenever the log has grown by a change, and keeps those from the commit offset on:
+/// It takes a snapshot whenever a change has been added to the log. Each such snapshot is a *version*. The publisher
+/// keeps the newest committed version and all later versions:
 ///
 /// ```
 /// log        ──────┬────────┬──────┬─────►
 /// versions         A        B      C           A is released, C serves local reads,
-///                           ▲ committed        and B linearizable ones
+///                           ▲ committed        and B serves linearizable reads
 /// ```
 ///
-/// Whatever any client has seen is committed. So a linearizable read needs the leader's commit offset of some moment
-/// during the read, and the writes that were answered before their commit. It gets the oldest version with all that,
-/// and the list of its uncommitted changes. Without a quorum, there is only the newest version.
+/// Whatever any client has seen is committed. So a linearizable read must include only the commit offset that the
+/// leader had at some moment during the read, and the writes that were answered before their commit. The read gets the
+/// oldest version that includes both, and the list of that version's uncommitted changes. A follower learns the
+/// required offset by sending a *question* to its leader. Without a quorum, only the newest version is kept.
 ///
-/// Writes must copy what a snapshot holds. So publishing pauses while nobody reads, and after a long value was copied.
-/// A read then takes the lock for a moment, to get a snapshot.
+/// A write must copy any memory that a snapshot holds before changing it. To avoid that cost, publishing pauses while
+/// nobody reads, and after a long value was copied. During a pause, a read briefly takes the lock to get a snapshot.
 package final class SnapshotPublisher: NodePart {
-  /// The member's place in its quorum. Offsets are those of the log.
+  /// The node's role, and what it knows about commits and leases. `committed` is the log's commit offset.
   enum Standing {
-    /// - Parameter required: a linearizable read must include the log up to here
+    /// - Parameter required: the log offset up to which a linearizable read must include all writes
     case leader(committed: Int64, required: Int64, leaseEnd: Int64)
     case follower(committed: Int64, canAsk: Bool, ReadLease, QuorumPlants)
     case withoutQuorum(isPrimary: Bool)
   }
 
-  /// The facts about the node that a snapshot needs.
+  /// The facts about the node that the publisher needs when it takes a snapshot.
   struct Moment {
-    let end: PublishedSnapshot.Place
+    let end: PublishedSnapshot.LogPoint
     let isServing: Bool
     let hasQuorum: Bool
   }
 
-  /// Rules that the simulator breaks on purpose.
+  /// Bugs that the simulator can plant on purpose, to prove that its checks detect them.
   package enum Plant: CaseIterable, Sendable {
     case publishesEarly, ignoresLease, readsBehindLeader, ignoresUnawaitedWrites, grantsAnyLease
   }
@@ -44,66 +47,72 @@ package final class SnapshotPublisher: NodePart {
 
   private struct Version {
     var snapshot: PublishedSnapshot
-    /// The data were the same from the snapshot's start to here.
-    var end: PublishedSnapshot.Place
+    /// The last log position for which the snapshot is valid: the data did not change between `snapshot.start` and
+    /// here.
+    var end: PublishedSnapshot.LogPoint
   }
 
   private struct Question {
     let number: Int64
     let askedAt: Int64
     let completion: Completion
-    /// nil until the leader has answered.
+    /// The log offset that the read's snapshot must include. nil until the leader has answered.
     var required: Int64?
   }
 
   private static let versionsMax: Int = 256
-  /// Publishing pauses after this many snapshots without a read.
+  /// Publishing pauses after this many snapshots in a row that no read has asked for.
   private static let unreadMax: Int = 256
-  /// Without a quorum, each write has its own snapshot, and costs little else.
+  /// How much each snapshot adds to `unreadCount` on a node without a quorum. There each write gets its own snapshot,
+  /// which is a large part of the write's cost, so publishing should pause sooner.
   private static let unreadWeightWithoutQuorum: Int = 16
   private static let unusedResumptionsMax: Int = 8
-  /// A member goes on recording changes for this long after a read, so that a rare read does not wait for other writes
-  /// either.
+  /// How long a member of a quorum keeps recording changes after a read. With that record, even an infrequent read need
+  /// not wait for the commit of unrelated writes.
   static let recordingMilliseconds: Int64 = 60_000
-  /// Copies of this size pause publishing for a second, which keeps them below a thousandth of the time.
+  /// Publishing pauses for one second per this many bytes of long values that writes had to copy. That keeps the
+  /// copying below a thousandth of the node's time.
   private static let copiedBytesPerSecond: Int = 1 << 20
 
   package let board: SnapshotBoard = SnapshotBoard()
   package let changes: RecentChanges
   package var plant: Plant?
   private let returns: PublishedSnapshot.Returns
-  /// The oldest first; empty during a pause.
+  /// The published versions, oldest first. Empty while publishing is paused.
   @exclusivity(unchecked) private var versions: [Version] = []
-  /// In the order in which they were sent.
+  /// The questions whose reads still wait for a snapshot, in the order in which they were sent to the leader.
   @exclusivity(unchecked) private var questions: [Question] = []
-  /// All questions so far, and those for which no further answer will come through the relay.
+  /// How many questions this follower has sent to its leaders, and how many of them the relay has finished with, by an
+  /// answer or by losing its link.
   @exclusivity(unchecked) private(set) var counts: (asked: Int64, answered: Int64) = (0, 0)
-  /// Also counts the snapshots that only readers still have.
+  /// The number of snapshots that have not been freed, including unpublished snapshots that readers still hold.
   private var liveCount: Int = 0
   private var unreadCount: Int = SnapshotPublisher.unreadMax
   private var pauseEnd: Int64 = .min
-  /// `SnapshotSource.longValueBytes` after the last `capture`.
+  /// The memory that long values occupied after the last `capture`. Growth beyond this reveals how much writes have
+  /// copied since then.
   private var longValueBytes: Int = 0
-  /// When the last question that got its snapshot was asked.
+  /// The time at which the most recently served question was sent. This follower has every write that was acknowledged
+  /// before then.
   private var freshAt: Int64?
-  /// How often in a row `pause` has ended publishing before any read used it.
+  /// How many times in a row publishing was resumed and then paused again before any read had used it.
   private var unusedResumptions: Int = 0
 
   override init(_ engine: Engine, _ effects: EffectList) {
     returns = PublishedSnapshot.Returns(engine)
     changes = RecentChanges(engine, effects)
     super.init(engine, effects)
-    // A weak reference would slow down all counting of references to this object.
+    // The capture is unowned because a weak reference would slow down every retain and release of this object.
     engine.derived.changes.onIndexChange = { [unowned self] in withdraw() }
   }
 
   deinit { engine.derived.changes.onIndexChange = nil }
 
   package var isPublishing: Bool { !versions.isEmpty }
-  /// It has paused for lack of reads, and has no snapshot to free.
+  /// Whether publishing has paused because nobody reads, and no snapshot remains to be freed.
   var isIdle: Bool { unreadCount >= Self.unreadMax && liveCount == 0 }
-  /// False while single writes and reads alternate. A snapshot for each read costs less then, since the writes copy
-  /// nothing.
+  /// Whether a synchronous read should resume publishing. False while single writes and single reads alternate. It is
+  /// then cheaper to take a short-lived snapshot for each read, because the writes need not copy anything.
   var isWorthResuming: Bool { unusedResumptions < Self.unusedResumptionsMax || SnapshotSource(engine).recordsChanges }
 
   func plants(_ wanted: Plant) -> Bool {
@@ -116,9 +125,11 @@ package final class SnapshotPublisher: NodePart {
 
   // MARK: taking snapshots
 
-  /// Call this when the log has grown, before any of the new part is committed. `publish` must follow.
+  /// Takes a snapshot of the current data as a new version, or pauses publishing if it is not worthwhile. Call this
+  /// when the log has grown, before any of the new part is committed. Call `publish` afterwards.
   ///
-  /// - Parameter renews: replaces a snapshot of the same data, which holds memory that was freed after it was taken
+  /// - Parameter renews: whether to replace the newest snapshot even if the data are unchanged. An old snapshot keeps
+  ///   memory alive that was freed after it was taken.
   func capture(_ moment: Moment, renews: Bool) {
     let source = SnapshotSource(engine)
     guard source.isAtRest else { return withdraw() }
@@ -126,9 +137,10 @@ package final class SnapshotPublisher: NodePart {
     if settleReads() { noteRead(moment) }
     guard unreadCount < Self.unreadMax || liveCount > 0 else { return changes.stopIfUnwanted() }
     pauseAfterLongCopies(source)
-    if moment.isServing, unreadCount < Self.unreadMax, steadyTime >= pauseEnd {
+    let shouldPublish: Bool = moment.isServing && unreadCount < Self.unreadMax && steadyTime >= pauseEnd
+    if shouldPublish {
       changes.record(until: .min)
-      addVersion(source, moment, renews: renews)
+      addVersion(source, at: moment, renews: renews)
     } else {
       withdraw()
       changes.stopIfUnwanted()
@@ -136,32 +148,34 @@ package final class SnapshotPublisher: NodePart {
     releaseReturned()
   }
 
-  /// Ends a pause for lack of reads, at the next `capture`.
+  /// Records that a read wants snapshots. If publishing has paused because nobody was reading, the next `capture`
+  /// resumes it.
   func noteRead(_ moment: Moment) {
     unreadCount = 0
     if moment.hasQuorum { changes.record(until: steadyTime + Self.recordingMilliseconds) }
   }
 
-  /// See `SnapshotBoard.settle`.
+  /// Applies the side effects of reads with `SnapshotBoard.settle`. Returns whether there has been a read since the
+  /// last call.
   func settleReads() -> Bool {
     guard board.settle(in: engine) else { return false }
     if isPublishing { unusedResumptions = 0 }
     return true
   }
 
-  /// Pauses until the next read that needs a snapshot.
+  /// Pauses publishing until the next read that needs a snapshot.
   func pause() {
     if !settleReads() { unusedResumptions += 1 }
     unreadCount = Self.unreadMax
   }
 
-  /// A read has returned the snapshot that it got during a pause.
+  /// Called when a read has finished with a snapshot that was taken for it during a pause. Frees that snapshot.
   package func finishPausedRead() {
     if settleReads() { unreadCount = 0 }
     releaseReturned()
   }
 
-  /// Frees the snapshots that have lost their last reader. No transaction may be open.
+  /// Frees the snapshots that no reader uses any more. No transaction may be open.
   package func releaseReturned() {
     for snapshot in returns.snapshots.withLock({ exchange(&$0, with: []) }) {
       engine.release(snapshot)
@@ -171,13 +185,15 @@ package final class SnapshotPublisher: NodePart {
     longValueBytes = SnapshotSource(engine).longValueBytes
   }
 
-  /// The present data. `capture` must precede if changes are recorded.
-  func present(_ moment: Moment, _ pause: PublishedSnapshot.Pause) -> PublishedSnapshot {
+  /// Returns a snapshot of the current data: the newest version, or a new snapshot if publishing is paused. If changes
+  /// are being recorded, call `capture` first.
+  func present(_ moment: Moment, pause: PublishedSnapshot.Pause) -> PublishedSnapshot {
     if changes.observer != nil { changes.record(until: .min) }
     return versions.last?.snapshot ?? takeSnapshot(at: moment.end, during: pause)
   }
 
-  /// A short write, such as SETBIT or APPEND, copies the whole string after each snapshot.
+  /// Pauses publishing if writes have copied much more memory than they added to the log. Otherwise a short write, such
+  /// as SETBIT or APPEND, would copy a whole long string after each snapshot.
   private func pauseAfterLongCopies(_ source: SnapshotSource) {
     guard let end: Int64 = versions.last?.end.offset else { return }
     let copied: Int = source.longValueBytes - longValueBytes - 2 * Int(engine.log.endOffset - end)
@@ -186,10 +202,9 @@ package final class SnapshotPublisher: NodePart {
     }
   }
 
-  private func addVersion(_ source: SnapshotSource, _ moment: Moment, renews: Bool) {
-    if let last: Int = versions.indices.last, case let known = versions[last].snapshot, known.mark == changes.end,
-      known.start.history == moment.end.history, source.isCurrent(known.data)
-    {
+  private func addVersion(_ source: SnapshotSource, at moment: Moment, renews: Bool) {
+    if let last: Int = versions.indices.last, hasCurrentData(versions[last].snapshot, source: source, at: moment) {
+      let known: PublishedSnapshot = versions[last].snapshot
       versions[last].end = moment.end
       if renews, engine.retiredBytes > 0 { versions[last].snapshot = takeSnapshot(at: known.start) }
       return
@@ -199,16 +214,22 @@ package final class SnapshotPublisher: NodePart {
     unreadCount += moment.hasQuorum ? 1 : Self.unreadWeightWithoutQuorum
   }
 
-  private func takeSnapshot(at start: PublishedSnapshot.Place, during pause: PublishedSnapshot.Pause? = nil)
+  /// Whether neither the data nor the replication history have changed since `snapshot` was taken.
+  private func hasCurrentData(_ snapshot: PublishedSnapshot, source: SnapshotSource, at moment: Moment) -> Bool {
+    snapshot.mark == changes.end && snapshot.start.history == moment.end.history && source.isCurrent(snapshot.data)
+  }
+
+  private func takeSnapshot(at start: PublishedSnapshot.LogPoint, during pause: PublishedSnapshot.Pause? = nil)
     -> PublishedSnapshot
   {
     liveCount += 1
-    return PublishedSnapshot(engine.takeSnapshot(), at: start, changes.end, during: pause, returns)
+    return PublishedSnapshot(engine.takeSnapshot(), at: start, mark: changes.end, during: pause, returns: returns)
   }
 
   // MARK: publishing
 
-  /// Call this after each change of the standing, before anybody hears of it.
+  /// Posts the snapshots that reads may use, and completes the questions that a version can now serve. Call this after
+  /// each change of the node's `Standing`, before a reply or a message reveals that change.
   func publish(as standing: Standing) {
     switch standing {
     case .leader(let committed, let required, let leaseEnd):
@@ -224,19 +245,22 @@ package final class SnapshotPublisher: NodePart {
         served.append((questions.removeFirst(), basis))
       }
       freshAt = served.last?.question.askedAt ?? freshAt
-      post(canAsk ? confirmation(under: lease, committed: committed, bugs) ?? .leader(freshAt: freshAt) : .none)
+      post(canAsk ? confirmation(under: lease, committed: committed, bugs: bugs) ?? .leader(freshAt: freshAt) : .none)
       for (question, basis) in served { question.completion(basis) }
     case .withoutQuorum(let isPrimary):
       advance(to: .max)
-      post(versions.last.flatMap { isPrimary ? .lease(ReadBasis(snapshot: $0.snapshot), until: .max) : nil } ?? .none)
+      guard isPrimary, let newest: PublishedSnapshot = versions.last?.snapshot else { return post(.none) }
+      post(.lease(ReadBasis(snapshot: newest), until: .max))
     }
   }
 
-  /// Somebody may have seen any part of a holder's log, so it reads the newest version.
-  private func confirmation(under lease: ReadLease, committed: Int64, _ bugs: QuorumPlants) -> SnapshotBoard
-    .Confirmation?
+  /// Returns what a follower may read under its read lease, or nil if it has no valid lease. The follower must read its
+  /// newest version, because any part of its log may already be committed and visible to clients of other members.
+  private func confirmation(under lease: ReadLease, committed: Int64, bugs: QuorumPlants)
+    -> SnapshotBoard.Confirmation?
   {
-    guard lease.link != nil, steadyTime < lease.end, let margin: Int64 = lease.clockMargin,
+    let holdsLease: Bool = lease.link != nil && steadyTime < lease.end
+    guard holdsLease, let margin: Int64 = lease.clockMargin,
       let newest: Version = bugs.has(.holderIgnoresChanges) ? versions.first : versions.last
     else { return nil }
     var basis: ReadBasis = basis(of: newest.snapshot, committed: committed)
@@ -245,7 +269,7 @@ package final class SnapshotPublisher: NodePart {
     return .readLease(basis, until: lease.end)
   }
 
-  /// Drops the versions before the newest committed one.
+  /// Drops the versions that are older than the newest committed version.
   private func advance(to offset: Int64) {
     let committed: Int64 = plants(.publishesEarly) ? .max : offset
     let count: Int = versions.firstIndex { $0.snapshot.start.offset > committed } ?? versions.count
@@ -264,11 +288,12 @@ package final class SnapshotPublisher: NodePart {
 
   private func post(_ confirmation: SnapshotBoard.Confirmation) {
     board.post(
-      newest: versions.last?.snapshot, upTo: versions.last?.end, confirmation, clockOffset: engine.leaderClockOffset)
+      newest: versions.last?.snapshot, upTo: versions.last?.end, confirmation: confirmation,
+      clockOffset: engine.leaderClockOffset)
   }
 
-  /// Sends all reads to the lock until the next `capture`. It leaves the heap alone, so it may be called within a
-  /// transaction.
+  /// Removes all snapshots from the board, so that reads take the node's lock until the next `capture`. This frees no
+  /// heap memory, so it may be called inside a transaction.
   func withdraw() {
     guard isPublishing else { return }
     versions = []
@@ -279,23 +304,24 @@ package final class SnapshotPublisher: NodePart {
 
   // MARK: a follower's questions
 
-  /// When the oldest question without a snapshot was asked.
+  /// When the oldest question that still waits for a snapshot was sent. nil if no question is waiting.
   var waitingSince: Int64? { questions.first?.askedAt }
 
   func expectAnswer(_ completion: @escaping Completion) {
     questions.append(Question(number: countQuestion(), askedAt: steadyTime, completion: completion))
   }
 
-  /// Returns the number of a new question. Those for clients' reads count too, although they need no snapshot.
+  /// Counts a new question to the leader, and returns its sequence number. Questions for the reads of network clients
+  /// are numbered here too, although they need no snapshot.
   func countQuestion() -> Int64 {
     counts.asked += 1
     return counts.asked
   }
 
-  /// The relay's answer to the next question. Returns when that was asked; nil if no read of a snapshot awaits it.
-  /// `publish` must follow.
+  /// Takes the leader's answer to the oldest unanswered question. Returns the time at which that question was sent, or
+  /// nil if no snapshot read is waiting for it. Call `publish` afterwards.
   ///
-  /// - Parameter required: nil if the leader cannot tell
+  /// - Parameter required: the log offset that the read must include, or nil if the leader could not give one
   func takeAnswer(required: Int64?) -> Int64? {
     guard counts.answered < counts.asked else { return nil }
     counts.answered += 1
@@ -313,7 +339,7 @@ package final class SnapshotPublisher: NodePart {
     }
   }
 
-  /// The link to the leader has ended.
+  /// Called when the link to the leader has ended. Completes all waiting questions without a snapshot.
   func failQuestions() {
     counts.answered = counts.asked
     for question in exchange(&questions, with: []) { question.completion(nil) }
