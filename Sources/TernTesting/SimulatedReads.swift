@@ -76,7 +76,9 @@ final class SimulatedReads: ReadHost, @unchecked Sendable {
   func begin(_ consistency: ReadConsistency, within limit: Duration, elapsed: Int64 = 0, _ target: ReadTarget)
     -> ReadCall
   {
-    ReadCall(consistency, within: ReadCall.Limit(limit), target, context, commits, now: steadyTime - elapsed)
+    ReadCall(
+      consistency, within: ReadCall.Limit(limit), target: target, context: context, commits: commits,
+      now: steadyTime - elapsed)
   }
 
   /// A read of the test. It includes the writes that are under way, since the test may have sent them through any
@@ -84,7 +86,7 @@ final class SimulatedReads: ReadHost, @unchecked Sendable {
   func beginForTest(_ consistency: ReadConsistency, _ target: ReadTarget) -> ReadCall {
     var target: ReadTarget = target
     target.isAwaited = false
-    var call = ReadCall(consistency, within: nil, target, context, nil, now: 0)
+    var call = ReadCall(consistency, within: nil, target: target, context: context, commits: nil, now: 0)
     call.requireWholeLog()
     return call
   }

@@ -79,7 +79,7 @@ extension TernKeyspace {
     let reads: NodeReads = leader.node.reads
     var room = ResultRoom<Value>()
     defer { room.deallocate() }
-    var call: ReadCall = reads.begin(consistency, within: leader.readLimit, target)
+    var call: ReadCall = reads.begin(consistency, within: leader.readLimit, target: target)
     do {
       if try !reads.finishAtOnce(&call, { try room.fill(from: $0, body) }) {
         try await reads.finish(&call, on: leader.node) { try room.fill(from: $0, body) }

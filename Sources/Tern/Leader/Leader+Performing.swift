@@ -56,7 +56,7 @@ extension Leader {
       return nil
     }
     var value: Value?
-    var call: ReadCall = node.reads.begin(.leader, within: limit, ReadTarget(database: database))
+    var call: ReadCall = node.reads.begin(.leader, within: limit, target: ReadTarget(database: database))
     call.mayDecline = true
     do {
       if try !node.reads.finishAtOnce(&call, { value = try body($0) }) {

@@ -305,7 +305,7 @@ extension Node {
 extension Reader: KeyspaceReading {
   /// Runs a command of this database.
   public borrowing func execute(_ request: KeyspaceRequest) throws(TernError) -> Reply {
-    if let trace { return try trace.execute(request, database: database.index, direct.watch) }
+    if let trace { return try trace.execute(request, database: database.index, tracker: direct.watch) }
     return try request.run(
       database.engine, database: database.index, mayWrite: false, watch: direct.watch, inClosure: true)
   }

@@ -90,7 +90,8 @@ extension Node {
     var value: Value?
     var target = ReadTarget(database: database, site: CallSite(fileID, line))
     target.isAwaited = false
-    if let error: any Error = reads.context.evaluate(snapshot, target, ReadNeeds(), on: reads, { value = try body($0) })
+    if let error: any Error = reads.context.evaluate(
+      snapshot, target: target, needs: ReadNeeds(), on: reads, { value = try body($0) })
       .error
     {
       throw error

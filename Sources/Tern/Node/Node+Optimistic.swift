@@ -49,7 +49,7 @@ extension Node {
         guard !Task.isCancelled else { throw error }
         // The error counts if the keys are still the same when this instance has caught up, and that state is
         // committed.
-        var call: ReadCall = reads.begin(.leader, within: nil, ReadTarget(database: database))
+        var call: ReadCall = reads.begin(.leader, within: nil, target: ReadTarget(database: database))
         call.requireWholeLog()
         try await reads.finish(&call, on: self) { db in
           db.direct.watch?.isExempt = true

@@ -95,7 +95,8 @@ public final class Node: Service, Sendable {
     commands = CommandRegistry(host: host, coder: coder, closures: closures)
     let profile = CallProfile(host, closures)
     places = profile.table
-    reads = NodeReads(host, commands, closures, profile, limit: configuration.leaderTimeout)
+    reads = NodeReads(
+      host, commands: commands, closures: closures, profile: profile, limit: configuration.leaderTimeout)
     let retained = Int64(max(0, configuration.changeLogBytes))
     closures.obstacles.setAnnouncer { [host] in host.soon { $0.announceObstacles() } }
     host.withCore { core in

@@ -51,7 +51,7 @@ extension CallMeter? {
     guard let meter: CallMeter = self else { return try body(db) }
     let start: Int = CallSiteHandle.now
     defer { meter.endRun(since: start) }
-    db.trace?.place = meter.place
+    db.trace?.callSite = meter.place
     return try body(db)
   }
 

@@ -83,7 +83,7 @@ package final class CallProfile: Sendable {
 extension Reader {
   /// The place that is charged for this reader's records.
   var place: CallSiteHandle? {
-    if let trace { return trace.place }
+    if let trace { return trace.callSite }
     return CallProfile.of(database.engine)?.table.locked.pointee
   }
 

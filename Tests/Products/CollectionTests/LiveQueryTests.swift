@@ -67,7 +67,7 @@ import Testing
     let node: Node = try runningNode()
     defer { node.stop() }
     let tickets: RecordCollection<Ticket> = node.collection(Ticket.self)
-    func isWatched() throws -> Bool { try node.peek { _ in !node.reads.context.watches.isEmpty } }
+    func isWatched() throws -> Bool { try node.peek { _ in !node.reads.context.listeners.isEmpty } }
     func observe() -> Task<Void, any Error> { Task { for try await _ in tickets.where(.all).observe() {} } }
     let cancelled: Task<Void, any Error> = observe()
     try await waitUntil("a watch", isWatched)

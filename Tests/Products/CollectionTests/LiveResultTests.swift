@@ -20,7 +20,7 @@ import VirtualClock
     let observer = Observer()
     _ = try await observer.next(on: NodeRecordHost(node: node)) { db, _ in try read(db) }
     try change()
-    return node.host.withCore { _ in observer.watch.takeChanges()?.count != 0 }
+    return node.host.withCore { _ in observer.listener.takeChanges()?.count != 0 }
   }
 
   @Test func `only a change of what it has read wakes it`() async throws {

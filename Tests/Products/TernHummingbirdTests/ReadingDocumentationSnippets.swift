@@ -66,6 +66,6 @@ func dashboard(of owner: String, in db: borrowing Reader) throws -> Dashboard {
         }
       }
     }
-    try await waitUntil("no observer") { try node.peek { _ in node.reads.context.watches.isEmpty } }
+    try await waitUntil("no observer") { try node.peek { _ in node.reads.context.listeners.isEmpty } }
   }
 }

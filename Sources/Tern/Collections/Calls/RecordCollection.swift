@@ -416,7 +416,7 @@ private final class CollectionState: Sendable {
     successor = if case .node(let leader, _) = backend { leader.node.successor } else { nil }
     reads = if case .node(let leader, _) = backend { leader.node.reads } else { nil }
     obstacles = if case .node(let leader, _) = backend { leader.node.closures.obstacles } else { nil }
-    places = reads?.context.places
+    places = reads?.context.callSites
     database = backend.host?.commitOptions.database ?? 0
     queue = backend.host.map(QueueHandle.init)
   }

@@ -25,7 +25,7 @@ extension Reader {
       let stored: RecordSnapshot.Stored = try snapshot.find(id, schema, trace)
     {
       try trace.proceed(after: 1)
-      if stored.exists { trace.place?.add(1, to: .found) }
+      if stored.exists { trace.callSite?.add(1, to: .found) }
       return try stored.record(id, schema)
     }
     let key: RecordSchema<Value>.Key = try key(id, schema)
