@@ -1,19 +1,24 @@
-/// The calls of a queue by their numbers. The number of a call that has ended is used again.
+/// The unfinished calls of a `CommitQueue`, indexed by call number. The number of a finished call is reused for a later
+/// call. The lock of `CommitState` guards the table.
 struct CallTable {
   private var slots: [CommitCall?] = []
-  private var free: [Int] = []
+  private var freeNumbers: [Int] = []
 
-  var count: Int { slots.count - free.count }
+  var count: Int { slots.count - freeNumbers.count }
   var all: [CommitCall] { slots.compactMap { $0 } }
 
   mutating func add(_ make: (_ number: Int) -> CommitCall) -> CommitCall {
-    let call: CommitCall = make(free.popLast() ?? slots.count)
-    if call.number < slots.count { slots[call.number] = call } else { slots.append(call) }
+    let call: CommitCall = make(freeNumbers.popLast() ?? slots.count)
+    if call.number < slots.count {
+      slots[call.number] = call
+    } else {
+      slots.append(call)
+    }
     return call
   }
 
   mutating func remove(_ call: CommitCall) {
     slots[call.number] = nil
-    free.append(call.number)
+    freeNumbers.append(call.number)
   }
 }

@@ -1,16 +1,23 @@
-/// What a queue knows about the task of a call. Times are steady milliseconds.
+/// What the commit queue knows about the Swift task that runs a call: how to resume the task, and how promptly the task
+/// runs after it is resumed. Times are milliseconds on the steady clock.
 ///
-/// A woken task may wait long for a thread of a busy pool. Such a *late* task would be late again after each
-/// suspension, and never use a turn. So it *moves* to threads of Tern for its remaining attempts.
+/// When the cooperative thread pool is busy, a resumed task may wait a long time for a thread. Such a task is *late*.
+/// It would be late again after every suspension, so each reservation that the leader grants it after a conflict would
+/// lapse unused. The task therefore *moves* to Tern's own threads for its remaining attempts.
+///
+/// This value is part of a `CommitCall`, and is guarded in the same way as the call.
 struct CallTask {
+  /// A task counts as late if it waits at least this many milliseconds for a thread.
   static let lateMilliseconds: Int64 = 2
+  /// A task moves to Tern's own threads once it has waited this many milliseconds for threads in total.
   private static let totalDelayMax: Int64 = 50
 
   var continuation: UnsafeContinuation<Void, Never>?
-  /// The time from its last wake-up until it got its thread.
+  /// How many milliseconds the task waited for a thread after it was last woken.
   private(set) var delay: Int64 = 0
   private var totalDelay: Int64 = 0
-  /// It has arrived at its line and found it taken, so the line waits longer for it next time.
+  /// Whether the task once got a thread only to find that it could not take its `ContendedKeyQueue`, typically because
+  /// another call was faster. That queue waits longer for the task the next time.
   var wasOvertaken: Bool = false
   var canMove: Bool = false
 

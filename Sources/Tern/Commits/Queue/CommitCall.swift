@@ -1,10 +1,13 @@
 internal import TernEngine
 internal import TernNode
 
+/// The settings of one awaited write, such as its database, time limit and durability.
 package struct CommitOptions: Sendable {
+  /// What happens to a call when its task is cancelled.
   enum Cancellation {
     case endsCall
-    /// Once the entry is sent, the call waits for its reply, which may hold the only copy of an element.
+    /// Cancellation only ends a call whose entry has not been sent. After that, the call waits for its reply, because
+    /// the reply may hold the only copy of an element that the command has removed.
     case endsUnsentCall
     case isIgnored
   }
@@ -14,9 +17,10 @@ package struct CommitOptions: Sendable {
   package var durability: Node.Durability?
   var cancellation: Cancellation = .endsCall
   var wantsToken: Bool = false
-  /// It waits while the leader's disk fails or replicas are missing.
+  /// Whether the call keeps retrying, instead of failing, while the leader refuses writes because its disk is failing
+  /// or it has too few replicas.
   var outwaitsRefusals: Bool = true
-  /// It only runs on this node, and is never repeated.
+  /// Whether the call must run on this node and at most once. Such a call is never forwarded or retried.
   var runsOnce: Bool = false
 
   package init(database: Int, limit: Duration, durability: Node.Durability?) {
@@ -26,44 +30,54 @@ package struct CommitOptions: Sendable {
   }
 }
 
-/// What a call asks of its queue before it waits.
+/// What a call's task asks the commit queue to do before the task suspends.
 package enum CommitRequest {
   case send(CommitEntry)
-  /// A place in the line of a key that it is going to use, or another place for a closure that has one.
-  case line(Bytes)
-  /// Another thread has the node's lock.
+  /// Adds the call to the `ContendedKeyQueue` of a key that it is about to use. A closure that is already in that queue
+  /// uses this request to queue up again.
+  case joinKeyQueue(Bytes)
+  /// Waits for the node's lock, which another thread currently holds.
   case lock
-  /// This instance cannot run the call at the moment, for this reason.
+  /// Retries after a short delay, because this instance cannot run the call right now. The string gives the reason.
   case pause(String)
-  /// Its closure has run on the leader, and the queue has adopted it.
+  /// Waits for the commit of a closure that has run directly on this leader. `CommitQueue.adopt` has already registered
+  /// the call as sent.
   case commit
 }
 
-/// One awaited write, from its first attempt to its result. Its task uses it while it is running, and the queue at all
-/// other times.
+/// The state of one awaited write, from its first attempt to its result.
+///
+/// Each attempt produces an *entry*, which the commit queue sends to the leader. The leader's decision about an entry
+/// is a *verdict*. A *reservation* is the priority on contended keys that the leader grants to a call after a conflict.
+///
+/// While the stage is `running`, the call belongs to its task. At all other times it belongs to the `CommitQueue`, and
+/// the lock of `CommitState` guards it.
 package final class CommitCall: @unchecked Sendable {
   enum Stage {
-    /// It needs another attempt, and its task has not got a thread yet.
+    /// The call's task has been resumed for another attempt, but has not been given a thread yet.
     case woken
     case running
-    case inLine
-    /// Its entry waits for a batch.
+    /// The call is waiting in the `ContendedKeyQueue` of its contended key.
+    case queued
+    /// The call has built its entry, which is waiting to be put into a batch.
     case ready
-    /// Until that time, or until the log grows beyond the offset.
+    /// The call waits until the steady time `until`, or until this node's log grows beyond `offset`, whichever comes
+    /// first.
     case paused(until: Int64, offset: Int64)
     case sent
-    /// It has an outcome, and waits until this instance has the data at `position`.
+    /// The leader has answered, and the call waits until this instance has replicated the log up to `position`.
     case catchingUp
     case ended
   }
 
+  /// The result of the call's latest attempt.
   enum Outcome {
-    /// It makes its first attempt, or another one.
+    /// There is no result to act on, either because this is the first attempt or because the call simply tries again.
     case none
     case verdict(Verdict)
-    /// From a leader that takes no batches.
+    /// The replies to the call's commands, from a leader that does not support batches.
     case replies([Result<Reply, TernError>])
-    /// This leader does not take such an entry.
+    /// The entry was not sent, because the current leader does not support this kind of entry.
     case unsupported
     case failed(any Error)
 
@@ -76,70 +90,96 @@ package final class CommitCall: @unchecked Sendable {
     }
   }
 
-  /// Why it has not ended yet, for the error at its deadline.
-  enum Obstacle {
+  /// The reason why the call has not finished yet. It determines which error the call throws at its deadline.
+  enum Blocker {
     case unavailable(String)
     case conflict(Bytes)
-    /// It may have been applied.
-    case doubt(String)
+    /// The answer to an attempt is missing, so the write may or may not have been applied.
+    case unknownOutcome(String)
+  }
+
+  /// The call's timestamps, in milliseconds on the steady clock.
+  struct Times {
+    let began: Int64
+    /// When the task was last woken. Once the task has a thread, this becomes the start time of the current attempt.
+    var resumed: Int64
+    var deadline: Int64
+  }
+
+  /// How often the call has had to try again, by cause.
+  struct Counts {
+    var conflicts: Int = 0
+    /// The number of reruns that began because a conflict was predictable, without waiting for the leader to report it.
+    /// `CommitQueue.rerunAfterChanges` is an example.
+    var earlyRuns: Int = 0
+    var pauses: Int = 0
   }
 
   let number: Int
   let options: CommitOptions
-  /// Steady milliseconds. `resumed` is the wake-up of its task, and then the start of the attempt.
-  @exclusivity(unchecked) var times: (began: Int64, resumed: Int64, deadline: Int64)
+  @exclusivity(unchecked) var times: Times
   @exclusivity(unchecked) var isCancelled: Bool = false
   @exclusivity(unchecked) var stage: Stage = .running
   @exclusivity(unchecked) var entry: CommitEntry?
   @exclusivity(unchecked) var outcome: Outcome = .none
-  /// The leader's position after the verdict.
+  /// The position of the leader's log right after the leader decided on the call's entry.
   @exclusivity(unchecked) var position: HistoryPosition?
-  @exclusivity(unchecked) var obstacle: Obstacle = .unavailable("this node is busy")
-  /// `earlyRuns` anticipate a conflict, as in `CommitQueue.rerunAfterChanges`.
-  @exclusivity(unchecked) var counts: (conflicts: Int, earlyRuns: Int, pauses: Int) = (0, 0, 0)
-  /// The key whose `ContendedKeyQueue` it joins for each attempt.
-  @exclusivity(unchecked) var line: Bytes?
-  /// It can build on the entry before it, and the next call on its own.
+  @exclusivity(unchecked) var blocker: Blocker = .unavailable("this node is busy")
+  @exclusivity(unchecked) var counts: Counts = Counts()
+  /// The key whose `ContendedKeyQueue` the call joins before each attempt, or nil if the call uses no such queue.
+  @exclusivity(unchecked) var contendedKey: Bytes?
+  /// Whether the call can be part of a chain in its `ContendedKeyQueue`: it can build on the uncommitted writes of the
+  /// previous call, and the next call can build on this call's writes.
   @exclusivity(unchecked) var chains: Bool = false
-  /// The value that the entry before it leaves in that key.
+  /// The value that `contendedKey` will have once the earlier entries of the chain are applied. The outer optional is
+  /// nil if no earlier entry changes the key, and the inner optional is nil if the key will be deleted.
   @exclusivity(unchecked) var pendingValue: Bytes??
-  /// Only for a closure: all that the entries before it change.
+  /// Everything that the earlier entries of the chain will write. It is only set if the call runs a closure.
   @exclusivity(unchecked) var pendingWrites: PendingWrites?
-  /// Only for a closure that has been rehearsed, or has followed a hint to its line.
+  /// What the call's closure read in its last rehearsal (its trial run on a follower). It is only set for a closure
+  /// that has been rehearsed, or that `ContentionHints` has sent to a key's queue before its first run.
   @exclusivity(unchecked) var reads: ClosureReads?
-  /// As of the start of the present attempt.
+  /// What the commit queue knew about the leader when the current attempt began.
   @exclusivity(unchecked) var leader: LeaderView
   @exclusivity(unchecked) var task: CallTask = CallTask()
 
-  init(number: Int, _ options: CommitOptions, _ leader: LeaderView, now: Int64) {
+  init(number: Int, options: CommitOptions, leader: LeaderView, now: Int64) {
     self.number = number
     self.options = options
     self.leader = leader
-    times = (now, now, now + max(1, options.limit.wholeNanoseconds / 1_000_000))
+    times = Times(began: now, resumed: now, deadline: now + max(1, options.limit.wholeNanoseconds / 1_000_000))
   }
 
   var isWoken: Bool { if case .woken = stage { true } else { false } }
-  /// Its task has something to do.
+  /// Whether the call's task has work to do, because it is running or has been woken.
   var isRunning: Bool { if case .running = stage { true } else { isWoken } }
-  /// It makes no further attempt.
+  /// Whether the call will make no further attempt, because it has ended or has its final result.
   var isOver: Bool { hasEnded || outcome.isFinal }
   var hasEnded: Bool { if case .ended = stage { true } else { false } }
   var isReady: Bool { if case .ready = stage { true } else { false } }
-  var isInLine: Bool { if case .inLine = stage { true } else { false } }
+  var isQueued: Bool { if case .queued = stage { true } else { false } }
   var isSent: Bool { if case .sent = stage { true } else { false } }
   var reruns: Int { counts.conflicts + counts.earlyRuns }
-  var claimName: Int { line?.stableHash ?? number }
+  /// The number that identifies the call's reservation at the leader. Calls with the same contended key share it.
+  var claimName: Int { contendedKey?.stableHash ?? number }
 
-  /// A closure outside a line claims nothing, since it has not taken turns with this instance's other calls yet. The
-  /// fourth run at the latest claims everything, so that the fifth commits.
-  var claimLevel: Claim.Level { counts.conflicts >= 2 || reruns >= 3 ? .everything : line == nil ? .nothing : .keys }
+  /// How much the leader should reserve for the call if its next entry has a conflict.
+  ///
+  /// A call that is not in a `ContendedKeyQueue` claims nothing, because it has not yet been ordered among the other
+  /// calls of its own instance. By its fourth run at the latest, a call claims everything, so that its fifth run
+  /// commits.
+  var claimLevel: Claim.Level {
+    if counts.conflicts >= 2 || reruns >= 3 { return .everything }
+    return contendedKey == nil ? .nothing : .keys
+  }
 
-  /// The error for a call that ends while none of its entries is under way.
+  /// The error to throw if the call has to give up while it has no entry in flight.
   var failure: any Error {
-    switch obstacle {
-    case .doubt(let reason): return TernError.uncertain(reason)
+    switch blocker {
+    case .unknownOutcome(let reason): return TernError.uncertain(reason)
     case _ where isCancelled: return CancellationError()
-    case .unavailable(let reason): return TernError.notApplied("no leader took the call in \(options.limit)", reason)
+    case .unavailable(let reason):
+      return TernError.notApplied("no leader took the call in \(options.limit)", reason: reason)
     case .conflict(let key):
       let cause: String = key.isEmpty ? "this instance's data were out of date" : "others wrote '\(key)'"
       return TernError(
@@ -147,19 +187,25 @@ package final class CommitCall: @unchecked Sendable {
     }
   }
 
-  func note(_ new: Obstacle) {
-    if case .doubt = obstacle { return }
-    obstacle = new
+  /// Records why the call has not finished. An unknown outcome is never overwritten, because the call must not report
+  /// later that nothing was applied.
+  func note(_ newBlocker: Blocker) {
+    if case .unknownOutcome = blocker { return }
+    blocker = newBlocker
   }
 }
 
 extension TernError {
-  /// - Parameter reason: why the last attempt has failed. A doubt in it has been settled since, or was about a read,
-  ///   and is left out.
-  package static func notApplied(_ summary: String, _ reason: String) -> TernError {
+  /// Returns the error for a call that has given up and is known not to have been applied.
+  ///
+  /// - Parameters:
+  ///   - summary: the beginning of the message
+  ///   - reason: why the last attempt failed. Any wording about an unknown outcome is removed from it, because that
+  ///     outcome has since been determined, or concerned only a read.
+  package static func notApplied(_ summary: String, reason: String) -> TernError {
     let clauses: [Substring] = reason.split(separator: ";").filter { !$0.contains("may or may not") }
-    let cause: String = clauses.joined(separator: ";").split(separator: " ").filter { $0 != "UNCERTAIN" }.joined(
-      separator: " ")
+    let words: [Substring] = clauses.joined(separator: ";").split(separator: " ").filter { $0 != "UNCERTAIN" }
+    let cause: String = words.joined(separator: " ")
     return TernError(.unavailable, "\(summary), and nothing was applied: \(cause)")
   }
 

@@ -3,74 +3,87 @@ internal import TernDrivers
 package import TernEngine
 package import TernNode
 
-/// Runs an instance's `CommitQueue`, in real or in virtual time.
+/// Supplies the clock, timers and network access for an instance's `CommitQueue`, which does no I/O itself. One
+/// implementation runs in a real node, and another runs in the simulator's virtual time.
+///
+/// A `Flight` is a batch of entries from the time it is sent until its outcome is known. A *verdict* is the leader's
+/// decision about one entry.
 package protocol CommitDriver: AnyObject, Sendable {
+  /// Abandons a request that is in flight, for the given reason.
   typealias GiveUp = @Sendable (_ reason: String) -> Void
 
   var state: CommitState { get }
   var coder: any ValueCoder { get }
-  /// Steady milliseconds.
+  /// The current time in milliseconds on the steady clock.
   var now: Int64 { get }
-  /// Only tests begin with an earlier one than `batches`.
+  /// The dialect that the queue tries first with each new leader. It is `batches`, except in tests of older dialects.
   var firstDialect: Dialect { get }
 
-  /// Calls `CommitPump.run` soon. The caller may hold the node's lock.
+  /// Schedules a call of `CommitPump.run` as soon as possible. The caller may hold the node's lock.
   func wake()
-  /// Calls `CommitPump.run` at this time, or earlier.
+  /// Schedules a call of `CommitPump.run` no later than `time`, in milliseconds on the steady clock.
   func review(at time: Int64)
-  /// Resumes tasks, and sends the entries that have become ready.
+  /// Resumes the given tasks. If `hasEntries` is true, it also arranges for the newly ready entries to be sent.
   func proceed(resuming resumptions: [UnsafeContinuation<Void, Never>], hasEntries: Bool)
-  /// Runs `body` under the node's lock, now or later.
+  /// Runs `body` under the node's lock, either immediately or later.
   func soon(_ body: @escaping @Sendable (NodeCore) -> Void)
-  /// Sends commands to a leader that has no relay. `completion` is called once, on any thread.
+  /// Sends commands over a client connection to a leader that cannot be reached through the relay (a member's own link
+  /// to its leader). `completion` is called exactly once, on any thread.
   func forward(
     _ commands: ForwardedCommands, to address: ServerAddress, withinMilliseconds limit: Int64,
-    _ completion: @escaping @Sendable (Result<[RESPValue], LeaderLinkFailure>) -> Void
+    completion: @escaping @Sendable (Result<[RESPValue], LeaderLinkFailure>) -> Void
   ) -> GiveUp
-  /// A write is about to be acknowledged. A simulation returns a reason to lose that answer.
+  /// Called just before a write is acknowledged. A simulation can return a reason, which makes the queue treat the
+  /// acknowledgement as lost. A real node returns nil.
   func interceptAcknowledgement() -> String?
 }
 
-/// What the writes of one instance share. It has its own lock, so deadlines and cancellation work while the node is
-/// busy. A thread that needs both takes the node's lock first.
+/// The state that all awaited writes of one instance share, above all the `CommitQueue`.
+///
+/// The queue has a lock of its own, so that deadlines and cancellation still work while the node is busy. A thread that
+/// needs both locks must take the node's lock first.
 package final class CommitState: @unchecked Sendable {
   fileprivate let lock: HostLock = HostLock()
   @exclusivity(unchecked) fileprivate var queue: CommitQueue
   package let openOutcomes: OpenOutcomes = OpenOutcomes()
-  let lineHints: Mutex<ContentionHints> = Mutex(ContentionHints())
+  let contentionHints: Mutex<ContentionHints> = Mutex(ContentionHints())
 
-  /// - Parameter name: no other process may have it, now or later
+  /// - Parameter name: identifies this process to the leader. No other process may ever use the same name.
   package init(name: String) { queue = CommitQueue(name: name) }
 
   @inline(__always) package var hasOpenOutcomes: Bool { !openOutcomes.isEmpty }
 
-  /// For work on a call or a flight that needs neither the queue nor the time.
+  /// Runs `body` under the queue's lock without reading the clock. Use it to access a call or a flight when the queue
+  /// itself is not needed.
   @inline(__always)
   func locked<Value>(_ body: () -> Value) -> Value { lock.withLock(body) }
 }
 
 extension CommitDriver {
+  /// Runs `body` under the queue's lock, after setting the queue's clock to the current time.
   @inline(__always)
   package func withQueue<Value>(_ body: (inout CommitQueue) -> Value) -> Value {
-    let (state, time): (CommitState, Int64) = (state, now)
+    let state: CommitState = self.state
+    let time: Int64 = now
     state.lock.lock()
     defer { state.lock.unlock() }
     state.queue.now = time
     return body(&state.queue)
   }
 
-  /// As `withQueue`, and carries out the consequences. The caller does not hold the node's lock.
+  /// Runs `body` under the queue's lock like `withQueue`. It then resumes the tasks that were woken, has newly ready
+  /// entries sent, and sets the review timer. The caller must not hold the node's lock.
   @inline(__always)
   package func update<Value>(_ body: (inout CommitQueue) -> Value) -> Value {
     var resumptions: [UnsafeContinuation<Void, Never>] = []
     var hasEntries: Bool = false
     var reviewTime: Int64 = .max
     let value: Value = withQueue { queue in
-      let before: Int = queue.ready.count
+      let readyCountBefore: Int = queue.ready.count
       defer {
         swap(&resumptions, &queue.resumptions)
-        hasEntries = queue.ready.count > before
-        reviewTime = queue.turns.timerTime
+        hasEntries = queue.ready.count > readyCountBefore
+        reviewTime = queue.reservations.timerTime
       }
       return body(&queue)
     }
@@ -79,13 +92,13 @@ extension CommitDriver {
     return value
   }
 
-  /// The caller may hold the node's lock.
+  /// Passes the answer to a flight on to the queue, unless a simulation turns it into a lost answer. The caller may
+  /// hold the node's lock.
   func receive(_ answer: Flight.Answer, for flight: Flight) {
     withQueue { queue in
       var answer: Flight.Answer = answer
-      if flight.hasEffects, flight.doubt == nil, answer.isAcknowledgement,
-        let reason: String = interceptAcknowledgement()
-      {
+      let acknowledgesWrite: Bool = flight.hasEffects && flight.lossReason == nil && answer.isAcknowledgement
+      if acknowledgesWrite, let reason: String = interceptAcknowledgement() {
         answer = .lost(reason)
       }
       queue.receive(answer, for: flight)

@@ -1,27 +1,32 @@
 internal import TernEngine
 internal import TernNode
 
-/// A flight's request to another node, in that node's dialect, and the meaning of the reply.
+/// Encodes a flight as a request in the `Dialect` of a remote leader, and interprets that leader's reply. The value is
+/// immutable, so any thread may use it.
+///
+/// A `Flight` is a batch of entries from the time it is sent until its outcome is known. A *verdict* is the leader's
+/// decision about one entry. A *receipt* is a key in which the leader stores a batch's verdicts, and an *inquiry* asks
+/// for the receipt after an answer was lost.
 struct CommitExchange: Sendable {
   private enum Form {
     case batch
-    // For a leader that takes no batches. Such a flight has one entry.
+    // The remaining forms are for a leader that does not support batches. Each flight to such a leader has one entry.
     case commands
     case increments
     case singleCommit
-    /// The leader runs an earlier request of this instance before this one, or never (rule 14). So reading the receipt
-    /// is enough.
+    /// An inquiry in the form of a plain GET of the receipt. A read is sufficient, because the leader runs the lost
+    /// request either before the GET or not at all (rule 14 in QuorumRules.md).
     case inquiry(Receipt)
   }
 
   private let form: Form
   private let forwarding: Forwarding
-  /// A further command asks for the leader's position.
+  /// Whether the request includes an extra command that asks for the position of the leader's log.
   let asksForPosition: Bool
 
   init(
-    _ departure: Flight.Departure, _ dialect: Dialect, isRelayed: Bool, withinMilliseconds limit: Int64,
-    _ table: CommandTable
+    _ departure: Flight.Departure, dialect: Dialect, isRelayed: Bool, withinMilliseconds limit: Int64,
+    table: CommandTable
   ) {
     var batch: ForwardedBatch
     let entry: CommitEntry? = departure.batch.entries.first
@@ -45,7 +50,8 @@ struct CommitExchange: Sendable {
       form = .batch
       batch = ForwardedBatch([CommitCommand.request(for: departure.batch)], table)
     }
-    // The queue decides what follows a lost reply.
+    // Marking the batch as repeatable makes `Forwarding` report a lost reply instead of throwing an error. The commit
+    // queue then decides whether the entries can safely be sent again.
     batch.isRepeatable = true
     asksForPosition = batch.wantsToken
     let kind: Flight.Kind = departure.flight.kind
@@ -55,12 +61,14 @@ struct CommitExchange: Sendable {
 
   var commands: ForwardedCommands { forwarding.commands }
 
-  /// - Parameter adopt: gets the error of a leader that speaks an earlier dialect
-  func answer(to result: Result<[RESPValue], LeaderLinkFailure>, adopt: (TernError) -> Void) -> Flight.Answer {
-    if case .batch = form, case .success(let replies) = result, case .error(let line)? = replies.first,
-      case let refusal = TernError(line: String(Bytes(line))), Dialect(refusing: refusal) != nil
-    {
-      adopt(refusal)
+  /// Translates the leader's replies, or the failure of the link, into an answer for the commit queue.
+  ///
+  /// - Parameters:
+  ///   - result: what the link to the leader has returned
+  ///   - noteRefusal: called with the leader's error if that error shows that the leader needs an older dialect
+  func answer(to result: Result<[RESPValue], LeaderLinkFailure>, noteRefusal: (TernError) -> Void) -> Flight.Answer {
+    if let refusal: TernError = dialectRefusal(in: result) {
+      noteRefusal(refusal)
       return .misunderstood
     }
     do {
@@ -72,6 +80,15 @@ struct CommitExchange: Sendable {
     } catch {
       return .failed(error as? TernError ?? TernError(ofCommand: error).after(write: true))
     }
+  }
+
+  /// Returns the leader's error if the leader has rejected a batch because it needs an older dialect, and otherwise
+  /// nil.
+  private func dialectRefusal(in result: Result<[RESPValue], LeaderLinkFailure>) -> TernError? {
+    guard case .batch = form, case .success(let replies) = result else { return nil }
+    guard case .error(let line)? = replies.first else { return nil }
+    let refusal = TernError(line: String(Bytes(line)))
+    return Dialect(refusing: refusal) == nil ? nil : refusal
   }
 
   private func answer(in outcome: ForwardedBatch.Outcome) throws -> Flight.Answer {

@@ -1,115 +1,129 @@
 internal import TernQuorum
 
-/// Moves calls through their `ContendedKeyQueue`.
+// Moves calls through the `ContendedKeyQueue` of the key that they compete for, called the *key queue* below. That type
+// explains the terms holder, invited, chain and group. A *reservation* is the priority on contended keys that the
+// leader grants after a conflict. A task is *late* if it waited long for a thread after it was woken.
+//
+// All methods run under the lock of `CommitState`.
 extension CommitQueue {
-  /// Bounds the tasks that are woken at a time. Otherwise thousands of them would make the next one late.
+  /// The maximum number of waiting tasks that a key queue wakes at once. Waking thousands would flood the thread pool,
+  /// and make the next woken task late as well.
   private static let wakeupsMax: Int = 256
 
-  /// Spares most updates the request `line`. Returns false if other calls compete for the key.
-  mutating func openLine(_ key: Bytes, for call: CommitCall) -> Bool {
-    guard lines[key] == nil, !isClosed else { return false }
-    call.line = key
+  /// Creates the queue for a key, with the call as its holder. This shortcut saves an uncontended update from
+  /// submitting a `joinKeyQueue` request. Returns false if other calls already compete for the key, or the commit queue
+  /// is closed.
+  mutating func openKeyQueue(_ key: Bytes, for call: CommitCall) -> Bool {
+    guard keyQueues[key] == nil, !isClosed else { return false }
+    call.contendedKey = key
     call.chains = true
-    lines[key] = ContendedKeyQueue(key, holder: call)
+    keyQueues[key] = ContendedKeyQueue(key, holder: call)
     return true
   }
 
-  /// The line of other closures that are about to change a key that this closure has used.
-  func contendedLine(for call: CommitCall) -> Bytes? {
-    guard !lines.isEmpty, call.chains else { return nil }
-    return call.reads?.keys.first { lines[$0]?.closureWrites?.values[$0] != nil }
+  /// Returns a key that the call's closure has used and that the closures in that key's queue are about to change.
+  /// Returns nil if there is no such key, or if the call cannot join a chain.
+  func keyWithPendingWrite(usedBy call: CommitCall) -> Bytes? {
+    guard !keyQueues.isEmpty, call.chains else { return nil }
+    return call.reads?.keys.first { keyQueues[$0]?.closureWrites?.values[$0] != nil }
   }
 
-  /// Sends a closure's entry on its way, unless it would conflict with a chain. The closure then joins that chain at
-  /// once.
+  /// Queues a closure's entry for sending. If the entry would conflict with the pending writes of a chain, it is not
+  /// sent. Instead the closure immediately joins that chain's key queue, to run again.
   mutating func route(_ entry: CommitEntry, ofClosure call: CommitCall) {
     if entry.asksForIDs {
-      // The line does not wait for this round trip, unless the leader may have paused all writers for this call alone.
-      if call.chains, call.claimLevel != .everything || call.pendingWrites != nil { leaveLine(call) }
+      // The call leaves its key queue, so that the other calls need not wait for the round trip that fetches the ids.
+      // It stays if the leader may have paused all writers for this call alone.
+      let mayHaveOwnPause: Bool = call.claimLevel == .everything && call.pendingWrites == nil
+      if call.chains, !mayHaveOwnPause { leaveKeyQueue(call) }
       return ready.append(call)
     }
     if entry.buildTime >= PendingWrites.buildMillisecondsMax { call.chains = false }
-    if call.line == nil, let key: Bytes = contendedLine(for: call) {
-      call.line = key
+    if call.contendedKey == nil, let key: Bytes = keyWithPendingWrite(usedBy: call) {
+      call.contendedKey = key
       resume(call)
       call.counts.earlyRuns += 1
-    } else if !passLine(from: call) {
+    } else if !passKeyQueue(from: call) {
       ready.append(call)
     }
   }
 
-  /// Returns false if the call has no line.
-  mutating func joinLine(_ call: CommitCall) -> Bool {
-    guard let key: Bytes = call.line else { return false }
-    let known: ContendedKeyQueue? = lines[key]
-    let line: ContendedKeyQueue = known ?? ContendedKeyQueue(key, holder: nil)
-    if known == nil { lines[key] = line }
-    call.stage = .inLine
-    if line.holder === call {
-      line.holder = nil
-      line.ahead.insert(call, at: line.ahead.startIndex)
-    } else if let index: Int = line.group.firstIndex(where: { $0 === call }) {
-      line.retry(memberAt: index)
+  /// Makes the call wait in the queue of its contended key before its next attempt. Returns false if the call has no
+  /// contended key.
+  mutating func joinKeyQueue(_ call: CommitCall) -> Bool {
+    guard let key: Bytes = call.contendedKey else { return false }
+    let existing: ContendedKeyQueue? = keyQueues[key]
+    let keyQueue: ContendedKeyQueue = existing ?? ContendedKeyQueue(key, holder: nil)
+    if existing == nil { keyQueues[key] = keyQueue }
+    call.stage = .queued
+    if keyQueue.holder === call {
+      keyQueue.holder = nil
+      keyQueue.ahead.insert(call, at: keyQueue.ahead.startIndex)
+    } else if let index: Int = keyQueue.group.firstIndex(where: { $0 === call }) {
+      keyQueue.retry(memberAt: index)
     } else {
       if call.reruns == 0 { call.note(.unavailable("earlier writes of the same key have not ended")) }
-      line.waiting.append(call)
+      keyQueue.waiting.append(call)
     }
-    advance(line)
+    advance(keyQueue)
     return true
   }
 
-  /// The woken task of the call has arrived. It takes the line, waits again, or has missed its deadline.
-  mutating func enterLine(_ call: CommitCall) {
-    guard let key: Bytes = call.line, let line: ContendedKeyQueue = lines[key] else { return }
-    if line.invited === call {
-      line.invited = nil
-      line.dueTime = nil
-      if call.task.isLate { wakeWaiting(in: line) }
+  /// Called when the woken task of a call gets a thread. The call becomes the holder of its key queue, goes back to
+  /// waiting in that queue, or fails because too little time is left before its deadline.
+  mutating func enterKeyQueue(_ call: CommitCall) {
+    guard let key: Bytes = call.contendedKey, let keyQueue: ContendedKeyQueue = keyQueues[key] else { return }
+    if keyQueue.invited === call {
+      keyQueue.invited = nil
+      keyQueue.dueTime = nil
+      if call.task.isLate { wakeWaiting(in: keyQueue) }
     } else {
-      line.expectedCount -= 1
-      invariant(line.expectedCount >= 0, "only the calls that a line has woken arrive at it")
+      keyQueue.expectedCount -= 1
+      invariant(keyQueue.expectedCount >= 0, "only the calls that a line has woken arrive at it")
     }
-    guard !call.task.isLate || mayRetry(call, after: 0) else { return advance(line) }
-    if line.takes(call), mayOvertake(line.invited) {
-      line.holder = call
-      line.isHolderStale = false
-      call.pendingValue = line.pendingValue
-      if call.reads != nil { call.pendingWrites = line.pendingWrites }
+    guard !call.task.isLate || mayRetry(call, after: 0) else { return advance(keyQueue) }
+    if keyQueue.admits(call), mayOvertake(keyQueue.invited) {
+      keyQueue.holder = call
+      keyQueue.isHolderStale = false
+      call.pendingValue = keyQueue.pendingValue
+      if call.reads != nil { call.pendingWrites = keyQueue.pendingWrites }
     } else {
-      call.stage = .inLine
-      line.ahead.append(call)
+      call.stage = .queued
+      keyQueue.ahead.append(call)
       call.task.wasOvertaken = true
-      advance(line)
+      advance(keyQueue)
     }
   }
 
-  /// Adds the call's entry to the chain. Returns false if the call holds no line.
-  mutating func passLine(from call: CommitCall) -> Bool {
-    guard let key: Bytes = call.line, let line: ContendedKeyQueue = lines[key], line.holder === call else {
-      return false
-    }
-    line.holder = nil
-    if line.isHolderStale {
-      call.stage = .inLine
-      line.retries.append(call)
+  /// Called when a call has built its entry. It appends the entry to the chain, or schedules a rerun if the entry was
+  /// built on stale values, and lets the next call proceed. Returns false if the call is not the holder of a key queue.
+  mutating func passKeyQueue(from call: CommitCall) -> Bool {
+    guard let key: Bytes = call.contendedKey, let keyQueue: ContendedKeyQueue = keyQueues[key] else { return false }
+    guard keyQueue.holder === call else { return false }
+    keyQueue.holder = nil
+    if keyQueue.isHolderStale {
+      call.stage = .queued
+      keyQueue.retries.append(call)
     } else {
-      line.append(call)
+      keyQueue.append(call)
     }
-    if call.task.isLate, line.expectedCount > 0 { expectTasks(in: line, like: call) }
-    advance(line)
+    if call.task.isLate, keyQueue.expectedCount > 0 { expectTasks(in: keyQueue, like: call) }
+    advance(keyQueue)
     return true
   }
 
-  /// A change of the key ends another instance's turn. The groups that wait for it run again at once, since the leader
-  /// would only tell them of their conflict, while all others wait for that round trip.
-  mutating func rerunAfterChanges(logEnd: Int64, _ valueHash: (Bytes, _ database: Int) -> Int64?) {
+  /// Reruns each group that is waiting for another instance's reservation, if the group's key has changed since.
+  ///
+  /// The change shows that the other instance has used its reservation, and it makes the group's entries stale. Sending
+  /// them again would only produce a conflict, and all other writers of the key would have to wait for that round trip.
+  mutating func rerunAfterChanges(logEnd: Int64, valueHash: (Bytes, _ database: Int) -> Int64?) {
     for call in paused {
-      guard case .paused = call.stage, let key: Bytes = call.line, let line: ContendedKeyQueue = lines[key],
-        let (value, offset) = line.awaited,
-        logEnd > offset, valueHash(key, call.options.database) != value
-      else { continue }
-      line.awaited = nil
-      for member in line.group {
+      guard case .paused = call.stage, let key: Bytes = call.contendedKey else { continue }
+      guard let keyQueue: ContendedKeyQueue = keyQueues[key], let (hash, offset) = keyQueue.awaited else { continue }
+      let hasKeyChanged: Bool = logEnd > offset && valueHash(key, call.options.database) != hash
+      guard hasKeyChanged else { continue }
+      keyQueue.awaited = nil
+      for member in keyQueue.group {
         guard case .paused = member.stage else { continue }
         member.counts.earlyRuns += 1
         resume(member)
@@ -117,98 +131,106 @@ extension CommitQueue {
     }
   }
 
-  mutating func leaveLine(_ call: CommitCall) {
-    guard let key: Bytes = call.line, let line: ContendedKeyQueue = lines[key] else { return }
-    if line.holder === call {
-      line.holder = nil
-    } else if let index: Int = line.group.firstIndex(where: { $0 === call }) {
-      line.group.remove(at: index)
-    } else if case .ready = call.stage, let index: Int = line.built.firstIndex(where: { $0 === call }) {
-      line.built.remove(at: index)
+  mutating func leaveKeyQueue(_ call: CommitCall) {
+    guard let key: Bytes = call.contendedKey, let keyQueue: ContendedKeyQueue = keyQueues[key] else { return }
+    if keyQueue.holder === call {
+      keyQueue.holder = nil
+    } else if let index: Int = keyQueue.group.firstIndex(where: { $0 === call }) {
+      keyQueue.group.remove(at: index)
+    } else if case .ready = call.stage, let index: Int = keyQueue.built.firstIndex(where: { $0 === call }) {
+      keyQueue.built.remove(at: index)
     } else {
       return
     }
-    advance(line)
+    advance(keyQueue)
   }
 
-  /// Lets the lines go on without their late tasks.
-  mutating func reviewLines() {
-    for line in lines.values.filter({ $0.dueTime != nil }).sorted(by: {
-      $0.key.array.lexicographicallyPrecedes($1.key.array)
-    }) {
-      if let time: Int64 = line.dueTime, now < time {
-        turns.review(by: time)
+  /// Lets each key queue proceed without its woken tasks if they have not been given a thread by the queue's `dueTime`.
+  mutating func reviewKeyQueues() {
+    let timedQueues: [ContendedKeyQueue] = keyQueues.values.filter { $0.dueTime != nil }
+    for keyQueue in timedQueues.sorted(by: { $0.key.array.lexicographicallyPrecedes($1.key.array) }) {
+      if let time: Int64 = keyQueue.dueTime, now < time {
+        reservations.review(by: time)
         continue
       }
-      line.dueTime = nil
-      if line.invited.take() != nil {
-        line.expectedCount += 1
-        wakeWaiting(in: line)
+      keyQueue.dueTime = nil
+      if keyQueue.invited.take() != nil {
+        keyQueue.expectedCount += 1
+        wakeWaiting(in: keyQueue)
       }
-      advance(line)
+      advance(keyQueue)
     }
   }
 
-  private mutating func wakeWaiting(in line: ContendedKeyQueue) {
+  private mutating func wakeWaiting(in keyQueue: ContendedKeyQueue) {
     for _ in 0..<Self.wakeupsMax {
-      guard let next: CommitCall = line.takeNext(if: { _ in true }) else { return }
-      line.expectedCount += 1
+      guard let next: CommitCall = keyQueue.takeNext(if: { _ in true }) else { return }
+      keyQueue.expectedCount += 1
       wake(next)
     }
   }
 
-  /// A call that does not chain cannot share its turn, so another one would use it up.
+  /// Returns whether another call may become the holder ahead of the invited call.
+  ///
+  /// An invited call that has been overtaken before keeps its position. So does an invited call that has a reservation
+  /// and cannot chain: it could not join the overtaking call's group, and that group would use up the reservation.
   private func mayOvertake(_ invited: CommitCall?) -> Bool {
     guard let invited else { return true }
-    return !invited.task.wasOvertaken && (invited.chains || !turns.isGranted(to: invited))
+    if invited.task.wasOvertaken { return false }
+    return invited.chains || !reservations.isGranted(to: invited)
   }
 
-  /// A line with a turn waits longer, since a call that misses it has another conflict.
-  private mutating func expectTasks(in line: ContendedKeyQueue, like call: CommitCall) {
-    let time: Int64 =
-      now
-      + (turns.isGranted(to: call) || call.isInLine && call.task.wasOvertaken
-        ? turnTimeout / 2 : CallTask.lateMilliseconds)
-    line.dueTime = time
-    turns.review(by: time)
+  /// Sets the time until which a key queue waits for its woken tasks.
+  ///
+  /// The queue waits longer if the call has a reservation, because a call that misses the reservation would have
+  /// another conflict. It also waits longer for a queued call that has been overtaken before.
+  private mutating func expectTasks(in keyQueue: ContendedKeyQueue, like call: CommitCall) {
+    let isOvertaken: Bool = call.isQueued && call.task.wasOvertaken
+    let waitsLonger: Bool = reservations.isGranted(to: call) || isOvertaken
+    let time: Int64 = now + (waitsLonger ? reservationTimeout / 2 : CallTask.lateMilliseconds)
+    keyQueue.dueTime = time
+    reservations.review(by: time)
   }
 
-  private mutating func advance(_ line: ContendedKeyQueue) {
-    guard line.holder == nil else { return }
-    if line.group.isEmpty {
-      if line.built.isEmpty {
-        line.pendingValue = nil
-        line.closureWrites = nil
+  /// Makes progress in a key queue that has no holder. It invites the next call, releases the built entries as a group
+  /// when no more are expected, and removes the queue when it is empty.
+  private mutating func advance(_ keyQueue: ContendedKeyQueue) {
+    guard keyQueue.holder == nil else { return }
+    if keyQueue.group.isEmpty {
+      if keyQueue.built.isEmpty {
+        keyQueue.pendingValue = nil
+        keyQueue.closureWrites = nil
       }
-      if !line.retries.isEmpty { line.ahead = exchange(&line.retries, with: []) + line.ahead }
+      if !keyQueue.retries.isEmpty { keyQueue.ahead = exchange(&keyQueue.retries, with: []) + keyQueue.ahead }
     }
-    if line.invited == nil, let next: CommitCall = line.takeNext(if: { line.takes($0) }) {
-      line.invited = next
-      expectTasks(in: line, like: next)
+    if keyQueue.invited == nil, let next: CommitCall = keyQueue.takeNext(if: { keyQueue.admits($0) }) {
+      keyQueue.invited = next
+      expectTasks(in: keyQueue, like: next)
       wake(next)
     }
-    guard line.group.isEmpty else { return }
-    guard let first: CommitCall = line.built.first else {
-      invariant(line.invited != nil || line.waiting.isEmpty && line.ahead.isEmpty, "no call waits in an idle line")
-      if line.invited == nil, line.expectedCount == 0 { lines[line.key] = nil }
+    guard keyQueue.group.isEmpty else { return }
+    guard let first: CommitCall = keyQueue.built.first else {
+      invariant(keyQueue.invited != nil || !keyQueue.hasWaitingCalls, "no call waits in an idle line")
+      if keyQueue.invited == nil, keyQueue.expectedCount == 0 { keyQueues[keyQueue.key] = nil }
       return
     }
-    // The leader ends a turn after one group, so that group includes the late tasks that are just arriving.
-    let expectsMore: Bool =
-      line.invited != nil || line.expectedCount > 0 && line.dueTime != nil && turns.isGranted(to: first)
-    guard line.built.count >= ContendedKeyQueue.groupMax || !expectsMore else { return }
-    swap(&line.group, &line.built)
-    if line.group.count > ContendedKeyQueue.groupMax {
-      line.built += line.group[ContendedKeyQueue.groupMax...]
-      line.group.removeLast(line.built.count)
+    // The leader ends a reservation after one group. A group that has a reservation therefore also waits for the late
+    // tasks that are about to run, so that their entries benefit from it too.
+    let expectsMore: Bool = keyQueue.invited != nil || (keyQueue.awaitsLateTasks && reservations.isGranted(to: first))
+    guard keyQueue.built.count >= ContendedKeyQueue.groupMax || !expectsMore else { return }
+    swap(&keyQueue.group, &keyQueue.built)
+    if keyQueue.group.count > ContendedKeyQueue.groupMax {
+      keyQueue.built += keyQueue.group[ContendedKeyQueue.groupMax...]
+      keyQueue.group.removeLast(keyQueue.built.count)
     }
-    invariant(line.group.allSatisfy { $0.isReady }, "a group has only calls whose entries wait for a batch")
-    // The first conflict decides for the rest of the group, so it must claim what the longest waiting call would.
-    if line.closureWrites != nil, line.group.contains(where: { $0.claimLevel == .everything }) {
-      for member in line.group { member.entry?.claim.level = .everything }
+    invariant(keyQueue.group.allSatisfy { $0.isReady }, "a group has only calls whose entries wait for a batch")
+    // When one entry of a group has a conflict, the leader rejects the following entries without looking at their claim
+    // levels. Every entry must therefore claim as much as the call that has been retried most often.
+    if keyQueue.closureWrites != nil, keyQueue.group.contains(where: { $0.claimLevel == .everything }) {
+      for member in keyQueue.group { member.entry?.claim.level = .everything }
     }
-    ready += line.group
-    line.awaited = nil
-    if first.reruns > 0 { turns.isAwaited = true }
+    ready += keyQueue.group
+    keyQueue.awaited = nil
+    if first.reruns > 0 { reservations.isAwaited = true }
   }
 }

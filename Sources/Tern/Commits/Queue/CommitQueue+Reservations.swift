@@ -1,84 +1,108 @@
-/// The places that the leader's `Reservations` may keep for this instance, and the timer for all that waits for a task.
+/// This instance's record of the reservations that the leader may be keeping for it (see `Reservations`).
+///
+/// A *reservation* gives a call priority on contended keys for its next attempt, and other writers wait meanwhile. The
+/// instance must therefore release any reservation that it is not going to use. It learns about reservations from
+/// *verdicts*, the leader's decisions about its entries.
+///
+/// This type also holds the time of the next *review*, in which the commit queue checks on all reservations and key
+/// queues that are waiting for a task. Times are milliseconds on the steady clock. The lock of `CommitState` guards it.
 struct HeldReservations {
-  /// It lasts from a verdict until the next entry of its claim leaves.
-  fileprivate struct Place {
+  /// One reservation. It is recorded when a verdict asks for another attempt, and removed when the next entry with the
+  /// same claim name is sent.
+  fileprivate struct Reservation {
     let call: CommitCall
-    /// No other claim goes first.
+    /// Whether this reservation is first in the leader's order, so that no other reservation holds the call back.
     let isGranted: Bool
-    /// When it was last seen not to wait for a task.
-    var usedAt: Int64
+    /// The last time at which the call was seen making progress, as opposed to waiting for its task to get a thread.
+    var lastActiveAt: Int64
   }
 
+  /// The number of milliseconds by which the review timer fires later than the review is due.
   private static let timerSlack: Int64 = 10
 
-  /// By the names of their claims.
-  fileprivate var places: [Int: Place] = [:]
+  /// The reservations, keyed by `CommitCall.claimName`.
+  fileprivate var byClaimName: [Int: Reservation] = [:]
+  /// When the next review is due, or `.max` if none is needed.
   fileprivate(set) var reviewTime: Int64 = .max
-  /// Other instances may be waiting for one of the ready entries.
+  /// Whether a ready entry is a retry that may have a reservation, in which case other instances are waiting for it.
   var isAwaited: Bool = false
 
-  var isEmpty: Bool { places.isEmpty }
-  /// A busy node reviews in time without a timer, and an exact one would wake it for nothing at each conflict.
+  var isEmpty: Bool { byClaimName.isEmpty }
+  /// The time for which the driver sets the review timer, slightly after the review is due. A busy node runs the queue
+  /// often enough to review on time anyway, and an exact timer would wake it needlessly after every conflict.
   var timerTime: Int64 { reviewTime == .max ? .max : reviewTime + Self.timerSlack }
 
-  func isGranted(to call: CommitCall) -> Bool { !isEmpty && places[call.claimName]?.isGranted == true }
+  func isGranted(to call: CommitCall) -> Bool { !isEmpty && byClaimName[call.claimName]?.isGranted == true }
 
   mutating func review(by time: Int64) { reviewTime = min(reviewTime, time) }
 
-  /// The call may have ended while its entry was under way.
+  /// Records the reservation that a verdict implies, if any. This is also needed if the call has ended while its entry
+  /// was in flight, so that the next review releases the reservation.
   mutating func note(_ verdict: Verdict, of call: CommitCall, now: Int64) {
-    guard !verdict.isFinal, call.line != nil || call.entry?.claim.level == .keys else { return }
+    guard !verdict.isFinal else { return }
+    let mayHaveReservation: Bool = call.contendedKey != nil || call.entry?.claim.level == .keys
+    guard mayHaveReservation else { return }
     switch verdict {
-    case .conflict, .staleIDs: places[call.claimName] = Place(call: call, isGranted: true, usedAt: now)
-    case .wait: places[call.claimName] = Place(call: call, isGranted: false, usedAt: now)
+    case .conflict, .staleIDs: byClaimName[call.claimName] = Reservation(call: call, isGranted: true, lastActiveAt: now)
+    case .wait: byClaimName[call.claimName] = Reservation(call: call, isGranted: false, lastActiveAt: now)
     case .applied, .failed, .ids, .unchecked: return
     }
     review(by: now + CallTask.lateMilliseconds)
   }
 
-  /// Its last entry may have got no verdict, as after a cancellation, so the leader may keep a place that is not known
-  /// here.
+  /// Records a possible reservation for a call that has failed, so that a review releases it. The verdict on the call's
+  /// last entry may never have arrived, for example after a cancellation, so the leader may be keeping a reservation
+  /// that this instance does not know about.
   mutating func noteFailure(of call: CommitCall, now: Int64) {
-    if call.isSent || call.reruns > 0, places[call.claimName] == nil { note(.wait(""), of: call, now: now) }
+    let mayHaveReachedLeader: Bool = call.isSent || call.reruns > 0
+    if mayHaveReachedLeader, byClaimName[call.claimName] == nil { note(.wait(""), of: call, now: now) }
   }
 
-  /// The leader's next verdict ends the place, or renews it.
-  mutating func use(for call: CommitCall) { if !isEmpty { places[call.claimName] = nil } }
+  /// Forgets the call's reservation because its next entry is being sent. The leader's verdict on that entry either
+  /// ends the reservation or renews it.
+  mutating func use(for call: CommitCall) {
+    if !isEmpty { byClaimName[call.claimName] = nil }
+  }
 
-  mutating func removeAll() { places = [:] }
+  mutating func removeAll() { byClaimName = [:] }
 }
 
-/// Keeps others from waiting for a call that has ended, or whose task does not run.
+// Releases unused reservations, so that other writers do not wait for a call that has ended or whose task gets no
+// thread. A `Flight`, which is a batch on its way to the leader, carries the release.
 extension CommitQueue {
-  private static let returnMillisecondsMax: Int64 = 5000
+  /// The time limit, in milliseconds, for the request that releases unused reservations.
+  private static let releaseMillisecondsMax: Int64 = 5000
 
-  /// How long a turn waits for a woken task. The leader's own limit is longer, and is for an instance that has failed.
-  var turnTimeout: Int64 { 50 + min(2 * roundTrip, 150) }
+  /// How many milliseconds this instance keeps a reservation while the call's woken task has no thread. The leader has
+  /// a longer timeout of its own, which covers an instance that has crashed.
+  var reservationTimeout: Int64 { 50 + min(2 * roundTrip, 150) }
 
-  /// Passes over late tasks. Returns the batch that gives unused turns back, if there are any.
-  mutating func reviewTurns() -> Flight.Departure? {
-    guard now >= turns.reviewTime else { return nil }
-    turns.reviewTime = .max
-    reviewLines()
+  /// Runs the review if it is due: key queues stop waiting for overdue tasks, and unused reservations are dropped.
+  /// Returns the batch that releases those reservations at the leader, or nil if there is nothing to send.
+  mutating func reviewReservations() -> Flight.Departure? {
+    guard now >= reservations.reviewTime else { return nil }
+    reservations.reviewTime = .max
+    reviewKeyQueues()
     var unused: [Int] = []
-    for (name, place) in turns.places {
-      let line: ContendedKeyQueue? = place.call.line.flatMap { lines[$0] }
-      if line == nil, place.call.isOver {
+    for (name, reservation) in reservations.byClaimName {
+      let keyQueue: ContendedKeyQueue? = reservation.call.contendedKey.flatMap { keyQueues[$0] }
+      let waitsForThread: Bool = keyQueue?.isStalled ?? reservation.call.isWoken
+      if keyQueue == nil, reservation.call.isOver {
         unused.append(name)
-      } else if !(line?.isStalled ?? place.call.isWoken) {
-        turns.places[name]?.usedAt = now
-      } else if now - place.usedAt >= turnTimeout {
+      } else if !waitsForThread {
+        reservations.byClaimName[name]?.lastActiveAt = now
+      } else if now - reservation.lastActiveAt >= reservationTimeout {
         unused.append(name)
       }
     }
-    for name in unused { turns.places[name] = nil }
-    if !turns.isEmpty { turns.review(by: now + CallTask.lateMilliseconds) }
+    for name in unused { reservations.byClaimName[name] = nil }
+    if !reservations.isEmpty { reservations.review(by: now + CallTask.lateMilliseconds) }
     guard !unused.isEmpty, leader.dialect == .batches else { return nil }
-    // No call waits for this flight, and it is not repeated.
+    // The release is best effort: no call waits for this flight, and it is not sent again if it is lost.
     return Flight.Departure(
       flight: Flight(Flight.Kind(database: 0, durability: nil, asksForIDs: false)),
       batch: CommitBatch(sender: sender, entries: unused.sorted().map(CommitEntry.init(returningTurnOf:))),
       wantsToken: false,
-      times: (began: now - Self.returnMillisecondsMax, deadline: now + Self.returnMillisecondsMax))
+      times: (began: now - Self.releaseMillisecondsMax, deadline: now + Self.releaseMillisecondsMax))
   }
 }

@@ -2,81 +2,100 @@ internal import TernEngine
 internal import TernNode
 internal import TernQuorum
 
-/// All awaited writes of one instance: a state machine without I/O. Times are steady milliseconds.
+/// Tracks all awaited writes of one instance, from their first attempt to their result. It is a state machine without
+/// I/O, which a `CommitDriver` runs under the lock of `CommitState`. Times are milliseconds on the steady clock.
 ///
 /// ```
-///            ┌─ inLine ◀─┐                        conflict
+///            ┌─ queued ◀─┐                        conflict
 ///            ▼           ├───────────────────────────────────────┐
 /// begin ─▶ running ─▶ ready ─▶ sent ─▶ catchingUp ─▶ running ─▶ end
 ///                        ▲       │ ▲ lost: an inquiry reads the receipt
 ///                     paused ◀───┴─┘
 /// ```
 ///
-/// A call's task builds an entry while it is running. Ready entries leave together as a `Flight`. The deadline and
-/// cancellation end every stage. Before each further attempt, a call is `woken` until its task calls `start`. No other
-/// call waits long for that. Lists may still hold calls that have ended, so each use checks the stage.
+/// While a call is `running`, its task builds an *entry*, which is one attempt at the write. Ready entries are sent to
+/// the leader together as a batch, and a `Flight` tracks that batch until its outcome is known. The leader answers with
+/// a *verdict* on each entry. It also stores the verdicts in a key, the *receipt*, which an *inquiry* reads if the
+/// answer is lost. After a conflict, the leader may grant a *reservation*, which gives the call's retry priority.
+///
+/// The deadline or a cancellation can end a call in any stage. Before each retry, a call is `woken` until its task gets
+/// a thread and calls `start`. Other calls never wait long for such a task. The queue's lists may still contain calls
+/// that have moved on or ended, so code that takes a call from a list must check its stage.
 package struct CommitQueue {
-  /// Between attempts that found no leader. One that hands over is replaced within a few milliseconds; a failover takes
-  /// seconds.
-  private static let pauses: [Int64] = [2, 5, 10, 20, 50, 100]
-  /// A cancelled call waits this long for an answer, which usually tells more than "unknown".
+  /// The successive delays, in milliseconds, between attempts that no leader accepted. They start short because a
+  /// planned handover takes only a few milliseconds, and grow because a failover takes seconds.
+  private static let retryDelays: [Int64] = [2, 5, 10, 20, 50, 100]
+  /// How many milliseconds a cancelled call still waits for the answer to an entry that it has sent. The answer usually
+  /// arrives in that time, and is more useful to the caller than an unknown outcome.
   private static let cancellationDelay: Int64 = 10
-  /// After the deadline, the link has this long to report whether the request has left.
+  /// How many milliseconds past a call's deadline the queue waits for the link to the leader to report whether the
+  /// abandoned request was ever sent. A request that was never sent is known not to have been applied.
   private static let giveUpDelay: Int64 = 250
-  /// Calls whose deadlines are close together share one pass of `expire`, which visits all calls.
+  /// The minimum interval, in milliseconds, from one pass of `expire` to the next pass that it schedules. A pass visits
+  /// every call, so calls whose deadlines are close together should share one.
   private static let expiryInterval: Int64 = 10
 
   var leader: LeaderView = LeaderView()
   private(set) var calls: CallTable = CallTable()
-  var lines: [Bytes: ContendedKeyQueue] = [:]
+  var keyQueues: [Bytes: ContendedKeyQueue] = [:]
   var ready: [CommitCall] = []
-  var turns: HeldReservations = HeldReservations()
+  var reservations: HeldReservations = HeldReservations()
   private(set) var paused: [CommitCall] = []
   private var awaitingLock: LockWaiters = LockWaiters()
   var catchingUp: [CommitCall] = []
   var flights: [Flight] = []
   var receipts: ReceiptPool
-  /// The duration of the last flight that got verdicts or a temporary refusal.
+  /// The latest measured round trip to the leader, in milliseconds. It is taken from the last batch that the leader
+  /// answered with verdicts or with a temporary refusal.
   var roundTrip: Int64 = 0
-  /// No call has an earlier deadline.
+  /// A lower bound for the deadlines of all calls, which lets `expire` return at once before that time.
   private var earliestDeadline: Int64 = .max
   private(set) var isClosed: Bool = false
-  /// The driver takes and resumes them.
+  /// The continuations of the tasks that have been woken. The driver takes them, and resumes them after it has released
+  /// the queue's lock.
   var resumptions: [UnsafeContinuation<Void, Never>] = []
-  /// The time of the present event.
+  /// The time of the event that is being handled. The driver sets it each time it locks the queue.
   var now: Int64 = 0
 
-  /// - Parameter name: no other process may have it, now or later
+  /// - Parameter name: identifies this process to the leader. No other process may ever use the same name.
   init(name: String) { receipts = ReceiptPool(name: name) }
 
   var sender: Int { receipts.sender }
-  package var isIdle: Bool { calls.count == 0 && turns.isEmpty }
-  var awaitsAnswers: Bool { !turns.isEmpty || !catchingUp.isEmpty || flights.contains { !$0.waitingCalls.isEmpty } }
+  package var isIdle: Bool { calls.count == 0 && reservations.isEmpty }
+  var awaitsAnswers: Bool {
+    !reservations.isEmpty || !catchingUp.isEmpty || flights.contains { !$0.waitingCalls.isEmpty }
+  }
   var awaitsLog: Bool { !catchingUp.isEmpty || !paused.isEmpty || flights.contains(where: \.awaitsReceipt) }
-  /// The ready entries should leave at once, so that the node works while further tasks build theirs. If all calls left
-  /// together, the tasks and the node would only take turns.
-  var hasFullBatch: Bool { turns.isAwaited || ready.count >= min(64, max(16, calls.count / 2)) }
+  /// Whether the ready entries should be sent now, without waiting for more. That is the case if other instances may be
+  /// waiting for one of them, or if about half of the calls (16 to 64) are ready.
+  ///
+  /// Sending half of the calls lets the node work while the other tasks build their entries. If all calls were sent
+  /// together, the tasks and the node would alternate instead of working in parallel.
+  var hasFullBatch: Bool { reservations.isAwaited || ready.count >= min(64, max(16, calls.count / 2)) }
   var hasLockWaiters: Bool { !awaitingLock.isEmpty }
-  /// A task has something to do.
+  /// Whether the task of any call has work to do, because it is running or has been woken.
   package var hasRunningCalls: Bool { calls.all.contains { $0.isRunning } }
 
-  // MARK: events of a call's task
+  // MARK: events from a call's task
 
-  /// `end` must follow.
+  /// Registers a new call. The caller must pass the call to `end` when it has finished.
   mutating func begin(_ options: CommitOptions) -> CommitCall {
-    let call: CommitCall = calls.add { [leader, now] in CommitCall(number: $0, options, leader, now: now) }
+    let call: CommitCall = calls.add { [leader, now] number in
+      CommitCall(number: number, options: options, leader: leader, now: now)
+    }
     earliestDeadline = min(earliestDeadline, call.times.deadline)
     return call
   }
 
-  /// The task has a thread. Returns whether its call is running; otherwise the task waits again.
+  /// Called when a woken task has been given a thread. Returns true if the call may proceed, and false if the task must
+  /// suspend again.
   package mutating func start(_ call: CommitCall) -> Bool {
     while call.isWoken {
       call.task.arrive(wokenAt: call.times.resumed, now: now)
       call.stage = .running
       call.times.resumed = now
       call.leader = leader
-      enterLine(call)
+      enterKeyQueue(call)
     }
     return call.isRunning
   }
@@ -84,18 +103,18 @@ package struct CommitQueue {
   mutating func end(_ call: CommitCall) {
     invariant(!call.hasEnded, "a call ends once")
     call.stage = .ended
-    // It may refer to the node.
+    // The entry may hold a reference to the node, and an ended call can linger in the queue's lists.
     call.entry = nil
     calls.remove(call)
-    leaveLine(call)
-    invariant(calls.count > 0 || lines.isEmpty, "no line outlives its calls")
-    if !call.outcome.isFinal { passLock() }
+    leaveKeyQueue(call)
+    invariant(calls.count > 0 || keyQueues.isEmpty, "no line outlives its calls")
+    if !call.outcome.isFinal { wakeNextLockWaiter() }
   }
 
   mutating func submit(_ request: CommitRequest, of call: CommitCall) {
-    if case .commit = request { return passLock() }
+    if case .commit = request { return wakeNextLockWaiter() }
     invariant(call.isRunning, "a call has one request at a time")
-    guard !isClosed else { return fail(call, Node.notRunning) }
+    guard !isClosed else { return fail(call, with: Node.notRunning) }
     call.outcome = .none
     call.entry = nil
     switch request {
@@ -107,13 +126,14 @@ package struct CommitQueue {
       call.stage = .ready
       if call.reads != nil {
         route(entry, ofClosure: call)
-      } else if entry.asksForIDs || !passLine(from: call) {
+      } else if entry.asksForIDs || !passKeyQueue(from: call) {
         ready.append(call)
       }
-      if !entry.asksForIDs { passLock() }
-    case .line(let key):
-      call.line = key
-      // A closure that has run only asks for a place if it could not follow its predecessors.
+      if !entry.asksForIDs { wakeNextLockWaiter() }
+    case .joinKeyQueue(let key):
+      call.contendedKey = key
+      // A closure that has already run only makes this request if it could not build on the entries before it, so it
+      // must not chain again.
       call.chains = call.reads == nil || call.reruns == 0
       resume(call)
     case .lock:
@@ -130,7 +150,7 @@ package struct CommitQueue {
     call.isCancelled = true
     switch call.stage {
     case .woken, .running, .ended: break
-    case .inLine, .ready, .paused: fail(call, call.failure)
+    case .queued, .ready, .paused: fail(call, with: call.failure)
     case .sent, .catchingUp:
       guard call.options.cancellation == .endsCall else { return }
       call.times.deadline = min(call.times.deadline, now + Self.cancellationDelay)
@@ -138,11 +158,16 @@ package struct CommitQueue {
     }
   }
 
-  // MARK: moving a call
+  // MARK: changing a call's stage
 
-  /// Lets its task go on, when it is its turn.
+  /// Wakes the call's task. If the call needs another attempt on a contended key, it joins that key's queue instead,
+  /// and the key's queue wakes it later.
   mutating func resume(_ call: CommitCall) {
-    if call.outcome.isFinal { leaveLine(call) } else if joinLine(call) { return }
+    if call.outcome.isFinal {
+      leaveKeyQueue(call)
+    } else if joinKeyQueue(call) {
+      return
+    }
     wake(call)
   }
 
@@ -156,26 +181,30 @@ package struct CommitQueue {
     }
   }
 
-  mutating func fail(_ call: CommitCall, _ error: any Error) {
-    if !isClosed { turns.noteFailure(of: call, now: now) }
+  mutating func fail(_ call: CommitCall, with error: any Error) {
+    if !isClosed { reservations.noteFailure(of: call, now: now) }
     call.outcome = .failed(error)
     resume(call)
   }
 
   private mutating func giveUp(_ call: CommitCall) {
     invariant(!call.outcome.isFinal, "a call that has its result is not reported as unapplied")
-    if case .doubt = call.obstacle {
-      fail(call, call.failure)
+    if case .unknownOutcome = call.blocker {
+      fail(call, with: call.failure)
     } else {
-      fail(call, isClosed ? Node.notRunning : call.failure)
+      fail(call, with: isClosed ? Node.notRunning : call.failure)
     }
   }
 
-  /// Ends the call unless it has the time for another attempt. One that the deadline cuts off would have an unknown
-  /// outcome.
+  /// Returns true if the call can make another attempt after `delay` milliseconds. Otherwise it fails the call and
+  /// returns false.
+  ///
+  /// A call gives up slightly before its deadline, because an attempt that the deadline interrupted would have an
+  /// unknown outcome.
   mutating func mayRetry(_ call: CommitCall, after delay: Int64) -> Bool {
     let margin: Int64 = min(3 * roundTrip, (call.times.deadline - call.times.began) / 4)
-    if !call.isCancelled, !isClosed, now + delay + margin < call.times.deadline { return true }
+    let isStopped: Bool = call.isCancelled || isClosed
+    if !isStopped, now + delay + margin < call.times.deadline { return true }
     giveUp(call)
     return false
   }
@@ -183,23 +212,26 @@ package struct CommitQueue {
   mutating func retry(_ call: CommitCall, after reason: String) {
     call.note(.unavailable(reason))
     call.counts.pauses += 1
-    pause(call, for: Self.pauses[min(call.counts.pauses, Self.pauses.count) - 1])
+    pause(call, for: Self.retryDelays[min(call.counts.pauses, Self.retryDelays.count) - 1])
   }
 
-  /// Afterwards its entry is sent again. Without one, its task goes on.
+  /// Pauses the call for `delay` milliseconds, or until the log grows beyond `offset`. After the pause, the call's
+  /// entry is sent again. If the call has no entry, its task is resumed to build one.
   mutating func pause(_ call: CommitCall, for delay: Int64, orBeyond offset: Int64 = .max) {
     guard mayRetry(call, after: delay) else { return }
     call.stage = .paused(until: now + delay, offset: offset)
     paused.append(call)
   }
 
-  // MARK: events of the node
+  // MARK: events from the node
 
-  /// The node's lock was free a moment ago.
-  private mutating func passLock() { if let call: CommitCall = awaitingLock.takeNext() { resume(call) } }
+  /// Resumes the next call that is waiting for the node's lock. Called when that lock has probably just become free.
+  private mutating func wakeNextLockWaiter() {
+    if let call: CommitCall = awaitingLock.takeNext() { resume(call) }
+  }
 
   mutating func endPauses(logEnd: Int64) {
-    for _ in 0..<awaitingLock.wakeupCount(at: now) { passLock() }
+    for _ in 0..<awaitingLock.wakeupCount(at: now) { wakeNextLockWaiter() }
     for call in exchange(&paused, with: []) {
       guard case .paused(let time, let offset) = call.stage else { continue }
       if now < time, logEnd <= offset {
@@ -213,22 +245,27 @@ package struct CommitQueue {
     }
   }
 
-  /// When a pause ends, or an inquiry or a review is due.
+  /// The next time at which the driver must run the queue, or nil if nothing is scheduled. It is the earliest end of a
+  /// pause, inquiry, or review of reservations. While calls wait for the node's lock, the queue runs every millisecond.
   var nextTime: Int64? {
     guard awaitingLock.isEmpty else { return now + 1 }
     var next: Int64? = flights.lazy.compactMap(\.inquiryTime).min()
-    for call in paused { if case .paused(let time, _) = call.stage { next = min(next ?? time, time) } }
-    return turns.timerTime < next ?? .max ? turns.timerTime : next
+    for call in paused {
+      if case .paused(let time, _) = call.stage { next = min(next ?? time, time) }
+    }
+    return reservations.timerTime < next ?? .max ? reservations.timerTime : next
   }
 
-  /// The calls whose data this instance has. Pass them to `release` when the log has reached the kernel.
+  /// Removes and returns the answered calls for which this instance has replicated enough of the leader's log. Pass
+  /// them to `release` once that part of the log has been handed to the kernel, so that it survives a crash of the
+  /// process.
   mutating func takeCaughtUp(_ includes: (HistoryPosition) -> Bool) -> [CommitCall] {
     var done: [CommitCall] = []
     var last: (position: HistoryPosition, isIncluded: Bool)?
     catchingUp.removeAll { call in
       guard case .catchingUp = call.stage else { return true }
       if let position: HistoryPosition = call.position, !TransactionPlants.has(.returnsEarly) {
-        if last?.position != position { last = (position, includes(position)) }
+        if last?.position != position { last = (position: position, isIncluded: includes(position)) }
         guard last?.isIncluded == true else { return false }
       }
       done.append(call)
@@ -238,13 +275,16 @@ package struct CommitQueue {
   }
 
   package mutating func release(_ calls: [CommitCall]) {
-    for call in calls { if case .catchingUp = call.stage { resume(call) } }
+    for call in calls {
+      if case .catchingUp = call.stage { resume(call) }
+    }
   }
 
-  /// When to call `expire` again.
+  /// The time at which the driver should call `expire` again, or nil if there are no calls.
   var nextExpiry: Int64? { calls.count == 0 ? nil : max(earliestDeadline, now + Self.expiryInterval) }
 
-  /// Ends the calls whose deadline has passed. The driver calls the results, which end requests that are under way.
+  /// Ends the calls whose deadline has passed. Returns closures that abandon their requests in flight, which the driver
+  /// must call after it has released the queue's lock.
   package mutating func expire() -> [@Sendable () -> Void] {
     guard now >= earliestDeadline else { return [] }
     invariant(
@@ -252,23 +292,28 @@ package struct CommitQueue {
     var giveUps: [@Sendable () -> Void] = []
     for flight in flights {
       for call in flight.waitingCalls where now >= call.times.deadline {
-        let reason: String =
-          isClosed
-          ? "this node stops" : call.isCancelled ? "the task was cancelled" : "the leader did not answer in time"
-        if let endRequest = flight.giveUp, flight.doubt == nil {
+        let reason: String = expiryReason(of: call)
+        if let endRequest = flight.giveUp, flight.lossReason == nil {
           giveUps.append { endRequest(reason) }
           if now < call.times.deadline + Self.giveUpDelay { continue }
         }
-        call.note(flight.hasEffects ? .doubt(flight.doubt ?? reason) : .unavailable(reason))
+        call.note(flight.hasEffects ? .unknownOutcome(flight.lossReason ?? reason) : .unavailable(reason))
         giveUp(call)
       }
     }
-    // The last first, so that none of them gets the turn of another.
-    for call in calls.all.filter({ now >= $0.times.deadline }).sorted(by: { $0.times.began > $1.times.began }) {
+    // The newest call expires first. Otherwise, ending an older call could wake an overdue call that is queued behind
+    // it for the same key.
+    let overdue: [CommitCall] = calls.all.filter { now >= $0.times.deadline }
+    for call in overdue.sorted(by: { $0.times.began > $1.times.began }) {
       expire(call)
     }
     earliestDeadline = calls.all.lazy.map(\.times.deadline).min() ?? .max
     return giveUps
+  }
+
+  private func expiryReason(of call: CommitCall) -> String {
+    if isClosed { return "this node stops" }
+    return call.isCancelled ? "the task was cancelled" : "the leader did not answer in time"
   }
 
   private mutating func expire(_ call: CommitCall) {
@@ -279,21 +324,22 @@ package struct CommitQueue {
       if call.options.cancellation == .endsUnsentCall { return resume(call) }
       fail(
         call,
-        TernError(
+        with: TernError(
           .outcomeUnknown,
           "UNCERTAIN the leader has run the call, but this instance has not received its effects in time"))
-    case .inLine, .ready, .paused, .catchingUp: giveUp(call)
+    case .queued, .ready, .paused, .catchingUp: giveUp(call)
     }
   }
 
-  /// The node stops. Calls that are under way get `delay` for their answer, and `expire` ends all others.
+  /// Closes the queue because the node is stopping. Calls that are running or have been sent get up to `delay` more
+  /// milliseconds to finish. The next pass of `expire` ends all other calls.
   package mutating func close(after delay: Int64) {
     isClosed = true
     earliestDeadline = now
     for call in calls.all {
       switch call.stage {
       case .sent, .catchingUp, .woken, .running: call.times.deadline = min(call.times.deadline, now + delay)
-      case .inLine, .ready, .paused, .ended: call.times.deadline = now
+      case .queued, .ready, .paused, .ended: call.times.deadline = now
       }
     }
   }

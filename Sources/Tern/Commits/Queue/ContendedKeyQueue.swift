@@ -1,53 +1,67 @@
-/// The calls of one instance that compete for a key. Side by side, all but one would have a conflict.
+/// Orders the calls of one instance that compete for the same key. If they ran concurrently, all but one of them would
+/// have a conflict. The lock of `CommitState` guards the queue.
 ///
-/// They run one after the other. A call builds on the values that those before it will write, and such a *group* leaves
-/// in one batch. Each entry has its old values as conditions, so a broken chain only causes conflicts.
+/// The calls build their entries one at a time, and the call that is currently building is the *holder*. Each call
+/// builds on the values that the calls before it are going to write, so their entries form a *chain*. A run of chained
+/// entries that is sent in one batch is a *group*. Every entry carries the values that it assumed as conditions, so if
+/// an earlier entry fails, the later entries merely have conflicts.
 ///
 /// ```
 /// waiting ─▶ invited ─▶ holder ─▶ built ─▶ group
 ///    └──────────┴─▶ expected ─┘
 /// ```
 ///
-/// Only a running task holds the line. If the invited one is late, the waiting ones are woken too, and take the line as
-/// they arrive.
+/// Only a call whose task has a thread can be the holder. The queue normally wakes just the next call, which is then
+/// *invited*. If that task is *late* in getting a thread, the queue wakes the other waiting calls too. They are then
+/// *expected*, and become the holder in the order in which their tasks get a thread.
+///
+/// A *verdict* is the leader's decision about one entry. A *reservation* is the priority on contended keys that the
+/// leader grants after a conflict.
 final class ContendedKeyQueue {
+  /// The maximum number of entries in one group.
   static let groupMax: Int = 64
 
   let key: Bytes
-  /// The call that is building its entry.
+  /// The call that is currently building its entry. There is at most one such call per key.
   @exclusivity(unchecked) var holder: CommitCall?
-  /// The next holder. Its task has been woken.
+  /// The call that is meant to become the next holder. Its task has been woken, but has no thread yet.
   @exclusivity(unchecked) var invited: CommitCall?
-  /// The number of other calls that have been woken, and have not arrived yet.
+  /// The number of calls besides `invited` whose tasks have been woken but have no thread yet.
   @exclusivity(unchecked) var expectedCount: Int = 0
-  /// When the line stops waiting for woken tasks.
+  /// The steady time, in milliseconds, at which the queue stops waiting for woken tasks and proceeds without them.
   @exclusivity(unchecked) var dueTime: Int64?
   @exclusivity(unchecked) var waiting: ArraySlice<CommitCall> = []
-  /// Calls that have been woken before. They precede `waiting`.
+  /// Calls that were woken before and have to wait again. They are served before the calls in `waiting`.
   @exclusivity(unchecked) var ahead: ArraySlice<CommitCall> = []
-  /// Calls whose entries have not left, in the order of their chain.
+  /// Calls that have built their entries but are not part of a group yet, in the order of the chain.
   @exclusivity(unchecked) var built: [CommitCall] = []
-  /// Calls whose entries have left.
+  /// The calls of the current group, whose entries have been released for sending.
   @exclusivity(unchecked) var group: [CommitCall] = []
+  /// The value that the key will have once the chain is applied. The outer optional is nil if the chain does not change
+  /// the key, and the inner optional is nil if the chain deletes the key.
   @exclusivity(unchecked) var pendingValue: Bytes??
-  /// nil unless the chain has a closure.
+  /// Everything that the closures in the chain will write, or nil if the chain contains no closure.
   @exclusivity(unchecked) var closureWrites: PendingWrites?
-  /// The holder builds on an entry that has had a conflict since.
+  /// Whether the holder is building on an earlier entry that has since had a conflict. The holder must then run again.
   @exclusivity(unchecked) var isHolderStale: Bool = false
-  /// Calls that need another attempt. They go first when the whole group has its verdicts.
+  /// Calls that need another attempt. They move to the front of the queue once the whole group has its verdicts.
   @exclusivity(unchecked) var retries: [CommitCall] = []
-  /// The group waits for another instance's turn, and the key had this hash at this offset of the log.
-  @exclusivity(unchecked) var awaited: (value: Int64, offset: Int64)?
+  /// Set while the group waits for another instance to use its reservation. It holds the hash of the key's value and
+  /// the log offset at the time when the leader told the group to wait.
+  @exclusivity(unchecked) var awaited: (valueHash: Int64, offset: Int64)?
 
   init(_ key: Bytes, holder: CommitCall?) {
     self.key = key
     self.holder = holder
   }
 
-  /// Nothing happens until a woken task runs.
+  /// Whether the queue can make no progress until one of its woken tasks gets a thread.
   var isStalled: Bool { holder == nil && built.isEmpty && group.isEmpty }
+  var hasWaitingCalls: Bool { !waiting.isEmpty || !ahead.isEmpty }
+  /// Whether woken tasks other than the invited call's still have no thread, and the queue is still waiting for them.
+  var awaitsLateTasks: Bool { expectedCount > 0 && dueTime != nil }
 
-  /// What the closures and the updates of the chain change.
+  /// Everything that the chain will write: the writes of its closures, combined with its single-key updates of `key`.
   var pendingWrites: PendingWrites? {
     guard case .some(let value) = pendingValue else { return closureWrites }
     var writes: PendingWrites = closureWrites ?? PendingWrites()
@@ -55,7 +69,7 @@ final class ContendedKeyQueue {
     return writes
   }
 
-  /// Extends the chain.
+  /// Adds the call's entry to the end of the chain, and records its writes for the next call to build on.
   func append(_ call: CommitCall) {
     built.append(call)
     guard let entry: CommitEntry = call.entry else { return }
@@ -66,38 +80,51 @@ final class ContendedKeyQueue {
     closureWrites?.append(writes, buildTime: entry.buildTime)
   }
 
-  /// Returns false if the group must ask the leader for its turn instead.
-  func awaitChange(of value: Int64?, from offset: Int64) -> Bool {
-    awaited = group.allSatisfy { $0.claimLevel != .everything } ? value.map { ($0, offset) } : nil
+  /// Makes the group wait until the key's value no longer has the given hash.
+  ///
+  /// Returns false if the group must keep polling the leader instead. That is the case if the hash is unknown, or if a
+  /// call in the group has been retried so often that it needs the leader to pause all writers.
+  func awaitChange(of valueHash: Int64?, from offset: Int64) -> Bool {
+    let mayRerunEarly: Bool = group.allSatisfy { $0.claimLevel != .everything }
+    awaited = mayRerunEarly ? valueHash.map { (valueHash: $0, offset: offset) } : nil
     return awaited != nil
   }
 
-  /// Whether the call can build its entry now. A late one also builds on a group that is under way, since it would be
-  /// late again.
-  func takes(_ call: CommitCall) -> Bool {
+  /// Returns whether the call may become the holder and build its entry now.
+  ///
+  /// A call normally waits until the group in flight has its verdicts. A late call may build on that group instead,
+  /// because its task would be late again if it were suspended.
+  func admits(_ call: CommitCall) -> Bool {
     guard holder == nil else { return false }
     guard let last: CommitCall = built.last ?? group.last else { return true }
-    guard call.task.isLate ? retries.isEmpty : group.isEmpty && built.count < Self.groupMax else { return false }
-    guard last.chains, call.chains, last.options.database == call.options.database,
-      last.options.durability == call.options.durability,
-      closureWrites?.isFull != true
-    else { return false }
+    let mayExtendChain: Bool = call.task.isLate ? retries.isEmpty : group.isEmpty && built.count < Self.groupMax
+    guard mayExtendChain else { return false }
+    guard last.chains, call.chains else { return false }
+    let canShareBatch: Bool =
+      last.options.database == call.options.database && last.options.durability == call.options.durability
+    guard canShareBatch, closureWrites?.isFull != true else { return false }
     return call.reads.flatMap { pendingWrites?.admits($0) } ?? true
   }
 
-  /// Removes the first call that still waits, if it meets the condition.
+  /// Removes and returns the first call that is still waiting, provided that it meets the condition. Calls before it
+  /// that have stopped waiting are discarded.
   func takeNext(if condition: (CommitCall) -> Bool) -> CommitCall? {
     while let next: CommitCall = ahead.first ?? waiting.first {
-      if case .inLine = next.stage, !condition(next) { return nil }
-      if ahead.isEmpty { waiting.removeFirst() } else { ahead.removeFirst() }
-      if case .inLine = next.stage { return next }
+      if case .queued = next.stage, !condition(next) { return nil }
+      if ahead.isEmpty {
+        waiting.removeFirst()
+      } else {
+        ahead.removeFirst()
+      }
+      if case .queued = next.stage { return next }
     }
     return nil
   }
 
-  /// The member of the group needs another attempt, and so do all entries that build on the group.
+  /// Schedules another attempt for the call at `index` in the group, and for all calls whose unsent entries build on
+  /// the group.
   func retry(memberAt index: Int) {
-    for call in built { call.stage = .inLine }
+    for call in built { call.stage = .queued }
     retries.append(group.remove(at: index))
     retries += exchange(&built, with: [])
     isHolderStale = holder != nil

@@ -1,71 +1,82 @@
 internal import TernEngine
 internal import TernNode
 
-/// The form in which a leader takes writes. The first batch finds it out, and it holds until the leader changes.
+/// The format in which a leader accepts writes. The commit queue learns it from the leader's reply to the first batch,
+/// and keeps using it until the leader changes.
 package enum Dialect: Sendable {
   case batches
-  /// The release before batches, or a leader that denies this member's user the commit.
+  /// One entry per request. It is used for a leader of the Tern release before batches, and for a leader whose access
+  /// rules deny `TERN.COMMIT` to this member's user.
   case singleCommits
-  /// A Redis, a tern-server, or a release without transactions.
+  /// Ordinary Redis commands only. It is used for a leader that does not know `TERN.COMMIT`: a Redis server, a
+  /// tern-server, or a Tern release without transactions.
   case plainCommands
 
-  /// The dialect of a leader that has answered a batch with this error; nil if the error has another cause.
+  /// Infers a leader's dialect from the error with which it rejected a batch. Returns nil if the error has nothing to
+  /// do with the dialect.
   init?(refusing error: TernError) {
     if error.message.hasPrefix("ERR unknown command") {
       self = .plainCommands
-    } else if error.message.hasPrefix("ERR wrong number of arguments") || error.code == .notAnInteger
-      || error.serverCode == "NOPERM"
-    {
-      self = .singleCommits
-    } else {
-      return nil
+      return
     }
+    let expectsOtherArguments: Bool =
+      error.message.hasPrefix("ERR wrong number of arguments") || error.code == .notAnInteger
+    guard expectsOtherArguments || error.serverCode == "NOPERM" else { return nil }
+    self = .singleCommits
   }
 }
 
-/// What a queue knows about its leader.
+/// What the commit queue knows about the current leader, such as its address and its dialect. It is a copy of the
+/// node's state, so it can be read without the node's lock. The lock of `CommitState` guards the queue's copy.
 struct LeaderView {
+  /// How many milliseconds after a denial for lack of permission the queue tries batches again.
   private static let denialMilliseconds: Int64 = 2000
 
-  private(set) var place: NodeCore.LeaderAddress = .unknown("there is no leader")
-  /// `NodeCore.streamLink`, which also changes when a leader restarts at the same address.
+  private(set) var address: NodeCore.LeaderAddress = .unknown("there is no leader")
+  /// The number of the replication link to the leader (`NodeCore.streamLink`). Unlike the address, it also changes when
+  /// a leader restarts at the same address.
   private(set) var link: Int = -1
   private(set) var hasQuorum: Bool = false
   private(set) var dialect: Dialect = .batches
-  /// That of this instance, which also applies each write.
+  /// The size limit for one write. It is this instance's own limit rather than the leader's, because this instance has
+  /// to apply every write too.
   private(set) var writeLimit: WriteLimit = WriteLimit()
   private(set) var clock: ClockSteps = ClockSteps()
-  /// When the leader has last denied the commit. The right can be granted at any time, so the queue asks again.
+  /// The steady time, in milliseconds, at which the leader last denied `TERN.COMMIT` for lack of permission. The
+  /// permission can be granted at any time, so the queue tries again after `denialMilliseconds`.
   private var deniedAt: Int64?
 
-  var isHere: Bool { if case .here = place { true } else { false } }
+  var isHere: Bool { if case .here = address { true } else { false } }
 
   mutating func observe(_ core: NodeCore, assuming newest: Dialect, now: Int64) {
     if let deniedAt, now - deniedAt > Self.denialMilliseconds { dialect = newest }
     clock.observe(core, steadyTime: now)
     hasQuorum = core.offersQuorum
     writeLimit = core.engine.memory.writeLimit
-    guard link != core.streamLink || place != core.leaderPlace else { return }
-    place = core.leaderPlace
+    guard link != core.streamLink || address != core.leaderPlace else { return }
+    address = core.leaderPlace
     link = core.streamLink
     dialect = isHere ? .batches : newest
     deniedAt = nil
   }
 
-  /// The leader has refused a batch. Returns whether that is its first denial for lack of a right.
+  /// Switches to the older dialect that the leader's rejection of a batch implies. Returns true if this is the first
+  /// time that the leader has denied a batch for lack of permission, so that the caller logs only one warning.
   mutating func note(_ refusal: TernError, now: Int64) -> Bool {
     guard !isHere, let earlier = Dialect(refusing: refusal) else { return false }
     dialect = earlier
-    let before: Int64? = exchange(&deniedAt, with: refusal.serverCode == "NOPERM" ? now : nil)
-    return before == nil && deniedAt != nil
+    let previousDenial: Int64? = exchange(&deniedAt, with: refusal.serverCode == "NOPERM" ? now : nil)
+    return previousDenial == nil && deniedAt != nil
   }
 
-  /// Whether the error says that the leader's disk fails, and that nothing was applied. In a cluster with a quorum,
-  /// another member can take over, so the call waits for that until its deadline.
-  func awaitsSuccessor(after error: TernError, _ options: CommitOptions) -> Bool {
+  /// Returns whether a call should keep retrying until its deadline in the hope of a new leader. That is the case if
+  /// the leader applied nothing because its disk is failing, and the cluster has a quorum, so another member can take
+  /// over.
+  func awaitsSuccessor(after error: TernError, options: CommitOptions) -> Bool {
     hasQuorum && error.serverCode == "MISCONF" && !error.isOutcomeUnknown && !options.runsOnce
   }
 
+  /// Returns whether the leader supports this kind of entry.
   func takes(_ entry: CommitEntry) -> Bool {
     switch entry.work {
     case .commands: isHere || entry.forwarded != nil
@@ -76,6 +87,8 @@ struct LeaderView {
     }
   }
 
-  /// Without a quorum, nobody could answer for this node after it has failed.
+  /// Returns whether the entry's batch gets a receipt, the key from which its outcome can be read if the answer is
+  /// lost. A leader without a quorum keeps no receipts for its own writes, because no other node could report the
+  /// outcome after this node has failed.
   func keepsReceipt(for entry: CommitEntry) -> Bool { isHere ? hasQuorum : dialect == .batches || entry.isSingleCommit }
 }

@@ -3,12 +3,18 @@ internal import TernDrivers
 internal import TernEngine
 internal import TernNode
 
-/// Runs the queue of a `Node`. The main loop sends the entries, so those that arrive while it is busy share a batch.
+/// Runs the `CommitQueue` of a real `Node`: it suspends and resumes the tasks of calls, sets timers, and schedules the
+/// `CommitPump`. Entries are normally sent by the node's main loop, so all entries that become ready while that loop is
+/// busy share a batch.
+///
+/// Any thread may call the driver. Its own state is atomic, and the lock of `CommitState` guards the queue.
 final class NodeCommitDriver: CommitDriver {
-  /// When the node stops, calls that are under way get this long for their answer, which may take a failover.
+  /// How many milliseconds a stopping node waits for the answers to calls in flight. It allows for a failover, which
+  /// may be needed to get an answer.
   private static let closingMilliseconds: Int64 = 4000
 
-  /// After this many closures on the leader, their log leaves at once, so that the node works while further ones run.
+  /// Once this many closures have run on the leader, their log is sent to the followers without waiting for more
+  /// closures. Replication then overlaps with the closures that run next.
   private static let closuresMax: Int = 16
 
   let state: CommitState = CommitState(
@@ -19,11 +25,12 @@ final class NodeCommitDriver: CommitDriver {
   private let alarm: DeadlineAlarm
   private let isScheduled: Atomic<Bool> = Atomic(false)
   private let isGathering: Atomic<Bool> = Atomic(false)
-  /// The closures that have run on this leader since the main loop's last turn.
+  /// The number of closures that have run on this leader since the pump last ran.
   private let closureCount: Atomic<Int> = Atomic(0)
-  /// The last task has not got the node's lock.
+  /// Whether the most recent attempt by a task to reserve the node's lock has failed.
   private let isLockBusy: Atomic<Bool> = Atomic(false)
-  private let watchesLog: Atomic<Bool> = Atomic(false)
+  private let isObservingLog: Atomic<Bool> = Atomic(false)
+  /// The steady time, in milliseconds, at which the pump's timer fires next, or `.max` if no timer is set.
   private let timerTime: Atomic<Int64> = Atomic(.max)
 
   init(_ host: NodeHost, coder: any ValueCoder) {
@@ -40,14 +47,15 @@ final class NodeCommitDriver: CommitDriver {
 
   func forward(
     _ commands: ForwardedCommands, to address: ServerAddress, withinMilliseconds limit: Int64,
-    _ completion: @escaping @Sendable (Result<[RESPValue], LeaderLinkFailure>) -> Void
+    completion: @escaping @Sendable (Result<[RESPValue], LeaderLinkFailure>) -> Void
   ) -> GiveUp {
     let request: LinkRequest = host.forward(commands, to: address, withinMilliseconds: limit, completion)
     return { [host] in host.giveUp(request, $0) }
   }
 
   func close() {
-    // In one step, so that no entry leaves without the time for its answer.
+    // Closing and expiring share one hold of the queue's lock. Otherwise a ready entry could be sent in between, with
+    // no time left to wait for its answer.
     let giveUps: [@Sendable () -> Void] = update { queue in
       queue.close(after: Self.closingMilliseconds)
       return queue.expire()
@@ -56,8 +64,8 @@ final class NodeCommitDriver: CommitDriver {
     expire()
   }
 
-  /// Follows `close`, while the node still has its connections. Blocks until the calls that are under way have their
-  /// answers, or their time is over.
+  /// Blocks until the calls in flight have their answers, or `closingMilliseconds` have passed. Call this after
+  /// `close`, while the node's connections are still open.
   func drain() {
     for _ in 0..<Self.closingMilliseconds {
       guard withQueue({ $0.awaitsAnswers }) else { return }
@@ -65,7 +73,7 @@ final class NodeCommitDriver: CommitDriver {
     }
   }
 
-  /// The node has stopped, so no answer can arrive any more.
+  /// Ends all remaining calls. Call this after the node has stopped, when no answer can arrive any more.
   func abandon() {
     update { queue in
       queue.close(after: 0)
@@ -74,24 +82,25 @@ final class NodeCommitDriver: CommitDriver {
     expire()
   }
 
-  // MARK: tasks
+  // MARK: suspending and resuming tasks
 
-  /// How the ready entries leave after a task has made its request.
+  /// When and on which thread the ready entries are sent after a task has submitted a request.
   private enum Sending {
     case nothing
-    /// On the task's thread. A single node shares nothing between writes but its file, so the main loop would only add
-    /// latency.
+    /// The task runs the pump on its own thread. This is for a leader without a quorum, where batching saves nothing
+    /// but file writes, so going through the main loop would only add latency.
     case inline
-    /// On the main loop, together with the entries of the tasks that are ready to run.
+    /// The main loop sends the entries after the other runnable tasks have had a chance to add their own entries.
     case gathered
-    /// On the main loop, without waiting for other tasks.
+    /// The main loop sends the entries as soon as possible, without waiting for other tasks.
     case now
-    /// With the closures that wait for the node's lock. While there are any, the main loop runs the queue each
-    /// millisecond.
+    /// The closure's writes are sent later, together with those of the closures that are waiting for the node's lock.
+    /// No wake-up is needed, because the main loop runs the queue every millisecond while calls wait for that lock.
     case later
   }
 
-  /// See `NodeHost.reserveLock`. While the lock is held for long, only the first task spins in vain.
+  /// Tries to reserve the node's lock without blocking (see `NodeHost.reserveLock`), and returns whether it succeeded.
+  /// After a failure, later tasks do not spin, so only the first task wastes time on a lock that is held for long.
   func reserveLock() -> Bool {
     let wasBusy: Bool = isLockBusy.load(ordering: .relaxed)
     let isReserved: Bool = host.reserveLock(spins: !wasBusy)
@@ -99,9 +108,10 @@ final class NodeCommitDriver: CommitDriver {
     return isReserved
   }
 
-  /// Returns when the call is running again, or is woken and its task should move.
+  /// Submits a request, and suspends until the call is running again. It returns earlier, with the call still `woken`,
+  /// if the task has waited so long for threads that it should move to Tern's own threads (see `CallTask`).
   ///
-  /// - Parameter request: nil after that move
+  /// Pass nil as the request to continue waiting after such a move.
   nonisolated(nonsending) func perform(_ request: CommitRequest?, of call: CommitCall) async {
     var isRunning: Bool = request.map { send($0, of: call) } ?? true
     repeat {
@@ -116,7 +126,8 @@ final class NodeCommitDriver: CommitDriver {
     } while call.isWoken && !update({ Self.shouldMove(call, now: $0.now) || $0.start(call) })
   }
 
-  /// Returns whether the task can go on at once.
+  /// Submits the request to the queue, and arranges for the ready entries to be sent. Returns true if the task can
+  /// continue without suspending.
   private func send(_ request: CommitRequest, of call: CommitCall) -> Bool {
     var resumptions: [UnsafeContinuation<Void, Never>] = []
     var reviewTime: Int64 = .max
@@ -124,15 +135,17 @@ final class NodeCommitDriver: CommitDriver {
       let hasLockWaiters: Bool = queue.hasLockWaiters
       queue.submit(request, of: call)
       swap(&resumptions, &queue.resumptions)
-      reviewTime = queue.turns.timerTime
+      reviewTime = queue.reservations.timerTime
       if case .commit = request, queue.leader.hasQuorum {
         let isFull: Bool = closureCount.wrappingAdd(1, ordering: .relaxed).newValue >= Self.closuresMax
-        return (call.isRunning, isFull || queue.calls.count == 1 ? .now : hasLockWaiters ? .later : .gathered)
+        if isFull || queue.calls.count == 1 { return (call.isRunning, .now) }
+        return (call.isRunning, hasLockWaiters ? .later : .gathered)
       }
-      let hasWork: Bool = !queue.ready.isEmpty || !call.isRunning && !call.isSent
+      let hasWork: Bool = !queue.ready.isEmpty || (!call.isRunning && !call.isSent)
       guard hasWork else { return (call.isRunning, .nothing) }
       if queue.leader.isHere, !queue.leader.hasQuorum { return (call.isRunning, .inline) }
-      return (call.isRunning, (queue.calls.count > 1 || gatherer.isGathering) && !queue.hasFullBatch ? .gathered : .now)
+      let expectsMore: Bool = queue.calls.count > 1 || gatherer.isGathering
+      return (call.isRunning, expectsMore && !queue.hasFullBatch ? .gathered : .now)
     }
     for next in resumptions { next.resume() }
     review(at: reviewTime)
@@ -150,7 +163,8 @@ final class NodeCommitDriver: CommitDriver {
     return isRunning
   }
 
-  /// A task stays on an executor that it has chosen.
+  /// Returns whether the current task should move to Tern's own threads. A task that already prefers a particular
+  /// executor is never moved.
   private static func shouldMove(_ call: CommitCall, now: Int64) -> Bool {
     call.task.shouldMove(wokenAt: call.times.resumed, now: now)
       && withUnsafeCurrentTask { $0?.unownedTaskExecutor == nil }
@@ -162,7 +176,8 @@ final class NodeCommitDriver: CommitDriver {
       return call.times.deadline
     }
     alarm.set(for: deadline, expire)
-    // Such a write may wait for its result, which need not take until the next regular sync.
+    // A cancelled write with disk durability may still wait for its result. Syncing now lets it finish without waiting
+    // for the next periodic sync.
     if call.options.durability == .disk { host.requestSync() }
   }
 
@@ -172,7 +187,11 @@ final class NodeCommitDriver: CommitDriver {
       call.task.continuation = continuation
       return call.times.deadline
     }
-    if let deadline { alarm.set(for: deadline, expire) } else { continuation.resume() }
+    if let deadline {
+      alarm.set(for: deadline, expire)
+    } else {
+      continuation.resume()
+    }
   }
 
   @Sendable private func expire() {
@@ -197,13 +216,14 @@ final class NodeCommitDriver: CommitDriver {
     }
   }
 
-  // MARK: the node
+  // MARK: running the pump
 
   func wake() {
     guard !isScheduled.exchange(true, ordering: .sequentiallyConsistent) else { return }
     host.onMainLoop { [self] in
       isScheduled.store(false, ordering: .sequentiallyConsistent)
-      // Finished calls do not wait for the sync of the next batch.
+      // The node's effects are postponed until the pump has released the finished calls. Otherwise those calls would
+      // have to wait while the next batch is synced to disk.
       var hasLogged: Bool = false
       host.effects.postponed {
         hasLogged = pump(isOnMainLoop: true, expectsMore: isGathering.load(ordering: .sequentiallyConsistent))
@@ -212,23 +232,26 @@ final class NodeCommitDriver: CommitDriver {
     }
   }
 
-  /// Returns whether the append-only file lacks a part of the log.
+  /// Runs the `CommitPump` once under the node's lock, and resumes the calls that can continue. Returns whether part of
+  /// the log still has to be written to the append-only file.
   @discardableResult
   private func pump(isOnMainLoop: Bool, expectsMore: Bool = false) -> Bool {
     closureCount.store(0, ordering: .relaxed)
     let time: Int64 = host.clock.wallMilliseconds()
     let core: NodeCore = host.enterCore()
-    // A closed queue still asks for the receipts of lost answers.
-    let obstacle: String? = host.isServing || withQueue({ $0.isClosed }) ? nil : "this node is not running yet"
-    let done: [CommitCall] = CommitPump(self, core, time: time).run(
-      unless: obstacle, allowsScripts: isOnMainLoop, expectsMore: expectsMore)
-    // A quorum has stored the writes. Otherwise they must reach the kernel, so that they survive a crash of the
-    // process.
+    // A stopping node no longer serves, but its closed queue must still be able to ask the leader for the outcome of
+    // batches whose answers were lost.
+    let maySend: Bool = host.isServing || withQueue { $0.isClosed }
+    let done: [CommitCall] = CommitPump(self, core: core, time: time).run(
+      unless: maySend ? nil : "this node is not running yet", allowsScripts: isOnMainLoop, expectsMore: expectsMore)
+    // With a quorum, the finished writes are already stored. Without a quorum, the log must be handed to the kernel up
+    // to this offset before the calls return, so that their writes survive a crash of the process.
     let offset: Int64 = core.offersQuorum || done.isEmpty ? .min : core.answeredOffset
-    let (awaitsLog, next): (Bool, Int64?) = withQueue {
-      ($0.awaitsLog, expectsMore ? nil : $0.ready.isEmpty ? $0.nextTime : $0.now)
+    let (awaitsLog, nextRun): (Bool, Int64?) = withQueue { queue in
+      if expectsMore { return (queue.awaitsLog, nil) }
+      return (queue.awaitsLog, queue.ready.isEmpty ? queue.nextTime : queue.now)
     }
-    if awaitsLog { watchLog(of: core) }
+    if awaitsLog { observeLog(of: core) }
     let hasLogged: Bool = core.hasAOFBytes
     host.exitCore()
     if isOnMainLoop || !host.owesLog(upTo: offset) {
@@ -237,7 +260,7 @@ final class NodeCommitDriver: CommitDriver {
       host.onMainLoop { self.release(done, after: offset) }
     }
     if !isOnMainLoop, done.isEmpty { host.logAdvanced() }
-    if let next { wake(at: next) }
+    if let nextRun { wake(at: nextRun) }
     return hasLogged
   }
 
@@ -246,16 +269,19 @@ final class NodeCommitDriver: CommitDriver {
     update { $0.release(calls) }
   }
 
-  private func watchLog(of core: NodeCore) {
-    guard !watchesLog.exchange(true, ordering: .relaxed) else { return }
+  private func observeLog(of core: NodeCore) {
+    guard !isObservingLog.exchange(true, ordering: .relaxed) else { return }
     core.program.positions.awaitMovement { [self] in
-      watchesLog.store(false, ordering: .relaxed)
+      isObservingLog.store(false, ordering: .relaxed)
       wake()
     }
   }
 
-  /// The run that an earlier timer causes sets the next one.
-  func review(at time: Int64) { if time < timerTime.load(ordering: .sequentiallyConsistent) { wake(at: time) } }
+  /// Makes sure that the pump runs by `time`. If an earlier timer is already set, nothing needs to be done, because the
+  /// pump sets the next timer each time it runs.
+  func review(at time: Int64) {
+    if time < timerTime.load(ordering: .sequentiallyConsistent) { wake(at: time) }
+  }
 
   private func wake(at time: Int64) {
     let delay: Int64 = time - now

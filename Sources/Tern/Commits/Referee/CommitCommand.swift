@@ -1,16 +1,21 @@
 package import TernEngine
 internal import TernNode
 
-/// The command that carries entries to the leader.
+/// The `TERN.COMMIT` command, with which an instance sends a batch of entries to the leader. This type has both the
+/// sender's encoding and the leader's handler, which runs under the node's lock.
 ///
 /// ```
 /// TERN.COMMIT BATCH piece…     ◀─ the verdicts and the leader's position, packed
 /// ```
 ///
-/// The pieces are a packed `CommitBatch`. Earlier releases send a `SingleCommit` instead.
+/// The pieces, when concatenated, are a packed `CommitBatch`. Earlier releases send a `SingleCommit` instead.
+///
+/// The handler passes the batch to the `Referee`, the part of the leader that checks and applies entries. A *verdict*
+/// is the referee's decision about one entry, and a *receipt* is the key in which it stores the verdicts of a batch.
 package enum CommitCommand {
   static let name: String = "TERN.COMMIT"
-  /// Below the lowest `proto-max-bulk-len`.
+  /// The maximum size in bytes of one piece of a packed batch. It is below the lowest value that `proto-max-bulk-len`
+  /// can be set to, so every leader accepts a piece as one argument.
   private static let pieceBytes: Int = 512 << 10
 
   static func request(for batch: CommitBatch) -> KeyspaceRequest {
@@ -34,7 +39,8 @@ package enum CommitCommand {
       identity: ObjectIdentifier(CommitCommand.self),
       keys: { _ in [] },
       run: { [weak host] (call) throws(CommandError) in
-        // Its conditions tell about keys that it does not name.
+        // The user needs access to all keys. The conditions of entries reveal information about keys that are not
+        // declared as the command's key arguments, so the usual check of key patterns would not protect those keys.
         guard call.readableKeys == nil, call.writableKeys == nil else {
           throw CommandError("NOPERM \(name) needs the right to all keys")
         }
@@ -51,7 +57,8 @@ package enum CommitCommand {
       })
   }
 
-  /// Keeps an application's user from storing records that the checks of its other writes would refuse.
+  /// Throws unless the user may forward the writes of other instances. Without this check, an ordinary application user
+  /// could use the command to store records that the validation of its normal writes would reject.
   static func checkSender(_ user: User?, of command: String, in engine: Engine) throws(CommandError) {
     guard let user, !engine.access.mayForwardWrites(user) else { return }
     throw CommandError(
@@ -67,14 +74,16 @@ package enum CommitCommand {
       call.engine.effects.commit()
       if call.session.isAsynchronous, verdicts.contains(where: \.isFinal) {
         core.noteUnawaitedWrite()
-        if call.session.gates.contains(.program), !batch.keepsLeases, core.recallLeases() {
+        let mustReachLeaseHolders: Bool = call.session.gates.contains(.program) && !batch.keepsLeases
+        if mustReachLeaseHolders, core.recallLeases() {
           core.holdForHolders(call.session)
         }
       }
-      // The sender only tries again, so it need not wait for a commit. The relay resets this for the session's next
-      // call.
-      if call.session.gates.contains(.program), !batch.entries.isEmpty, !verdicts.contains(where: \.isFinal) {
-        call.session.isAsynchronous = true
+      // If no verdict is final, the sender will only retry, so the reply need not be held until a commit. The relay
+      // resets `isAsynchronous` before the session's next call.
+      if call.session.gates.contains(.program) {
+        let onlyCausesRetries: Bool = !batch.entries.isEmpty && !verdicts.contains(where: \.isFinal)
+        if onlyCausesRetries { call.session.isAsynchronous = true }
       }
     }
     var writer = PackedWriter()
@@ -89,7 +98,8 @@ package enum CommitCommand {
     if let key: Bytes = batch.receipt?.key, !key.array.starts(with: Receipt.prefix.utf8) {
       throw CommandError("ERR '\(key)' is not the key of a receipt")
     }
-    // The sender waits for a position in the log, also if it is the first replica and has not connected yet.
+    // The sender will wait until it has replicated the log position in the reply. Noting the position starts the log
+    // and keeps the position valid, even if the sender is this node's first replica and has not connected yet.
     if !core.offersQuorum { _ = core.notePosition() }
     let referee: Referee = Referee.of(core)
     referee.expectRehearsals()

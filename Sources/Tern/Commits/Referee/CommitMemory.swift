@@ -1,9 +1,13 @@
 internal import TernEngine
 internal import TernNode
 
-/// What a node keeps about commits in any role, under its lock.
+/// The state about commits that a node keeps across role changes, whether it leads or follows. The node's lock guards
+/// it.
+///
+/// It includes the `Referee`, the part of a leader that checks and applies the entries that instances send.
 final class CommitMemory {
-  /// The referee of this node's latest leadership.
+  /// The referee of this node's most recent leadership, which may have ended since. It is nil until one is first
+  /// needed.
   @exclusivity(unchecked) var referee: Referee?
   let idChooser: IDChooser = IDChooser()
   var onceIDs: RecentOnceIDs = RecentOnceIDs()

@@ -2,39 +2,50 @@ internal import TernEngine
 internal import TernIndex
 internal import TernNode
 
-/// The leader's side of the commit queues, for one leadership. It runs under the lock, in a transaction that is not
-/// undone as a whole.
+/// The *referee* is the leader's counterpart to the commit queues of all instances. It *judges* their batches: it
+/// checks the conditions of each entry, applies the entry if they hold, and returns its decision, called a *verdict*.
+///
+/// An entry's conditions are its *footprint*, which lists what its call has read. A follower finds them by *rehearsing*
+/// a closure, that is, by running the closure on its own data and undoing the writes. After a conflict, the referee may
+/// grant a *reservation*, which gives the call's retry priority (see `Reservations`). It stores the verdicts of a batch
+/// in a key, the *receipt*, so that the sender can ask for them if the answer is lost.
+///
+/// Each leadership has a new referee. The referee runs under the node's lock, inside a transaction that is never rolled
+/// back as a whole, so a failing entry does not undo the other entries of its batch.
 final class Referee {
-  /// The leader lacks a unique index of the sender, or cannot read the records in it.
+  /// Thrown when the leader cannot check a unique index on the sender's behalf, because the leader does not have that
+  /// index or cannot read the record.
   private struct Unchecked: Error {}
 
   private unowned(unsafe) let core: NodeCore
-  /// One of them changes whenever the node has followed another, or has got other data.
+  /// Identifies the leadership that this referee belongs to. At least one of the two values changes whenever the node
+  /// follows another leader or its data are replaced.
   private let leadership: (history: Int, link: Int)
   private let journal: ChangeJournal
-  let turns: Reservations
+  let reservations: Reservations
   let sequences: Sequences
-  /// For the entries of the leader's own program.
+  /// The session in which entries run if they come from the program that embeds this leader, rather than from another
+  /// instance.
   let session: Session = NestedCommands.programSession()
   @exclusivity(unchecked) private var scan: CommandScan = CommandScan()
   @exclusivity(unchecked) private var references: LeaderReferences = LeaderReferences()
-  /// By database.
+  /// The sweepers that remove old receipts, keyed by database number.
   private var sweepers: [Int: ReceiptSweeper] = [:]
   private var expectsRehearsals: Bool = false
   private(set) var isJudging: Bool = false
 
   private init(_ core: NodeCore) {
     self.core = core
-    leadership = (core.historyHash, core.streamLink)
+    leadership = (history: core.historyHash, link: core.streamLink)
     journal = ChangeJournal(core)
-    turns = Reservations(core.engine)
+    reservations = Reservations(core.engine)
     let term: Int = Bytes("\(core.runID) \(core.streamLink) \(core.position.replid)").stableHash
     sequences = Sequences(term: term, on: core)
   }
 
   private var isCurrent: Bool { leadership == (core.historyHash, core.streamLink) }
 
-  /// nil before the first entry of this leadership.
+  /// Returns the referee of the current leadership, or nil if this leadership has not handled an entry yet.
   static func current(in engine: Engine) -> Referee? {
     guard let referee: Referee = CommitMemory.existing(in: engine)?.referee, referee.isCurrent else { return nil }
     return referee
@@ -47,12 +58,16 @@ final class Referee {
     return referee
   }
 
-  /// Other instances write, so the journal must not miss a part of the log.
+  /// Notes that other instances send entries to this leader. From now on, the change journal reads recent parts of the
+  /// log before they are freed, because checking those entries may require them.
   func expectRehearsals() { expectsRehearsals = true }
 
-  func willTrimLog(to offset: Int64) { if expectsRehearsals, isCurrent { journal.willTrim(to: offset) } }
+  func willTrimLog(to offset: Int64) {
+    if expectsRehearsals, isCurrent { journal.willTrim(to: offset) }
+  }
 
-  /// Writes the receipt, if there is one, and removes idle ones.
+  /// Stores the verdicts in the receipt, and lets the sweeper remove receipts that have long been unused. It does
+  /// nothing if `receipt` is nil.
   func keep(_ verdicts: [Verdict], as receipt: Receipt?, in db: borrowing Writer) throws(TernError) {
     guard let receipt else { return }
     try receipt.write(verdicts, in: db)
@@ -60,9 +75,12 @@ final class Referee {
     sweepers[db.database.index, default: ReceiptSweeper(cursor: start)].step(in: db, now: core.steadyTime)
   }
 
-  // MARK: batches
+  // MARK: judging batches
 
-  /// Returns a verdict for each entry, and whether the batch has written its receipt, or would have if it had one.
+  /// Judges the entries of a batch in order. If the batch's receipt already has verdicts, it returns those instead.
+  ///
+  /// - Returns: a verdict for each entry, and `hasWritten`, which is true if the batch changed data or is an inquiry (a
+  ///   batch without entries). A batch's receipt is only stored if `hasWritten` is true.
   func judge(_ batch: CommitBatch, from session: Session, in db: borrowing Writer) throws -> (
     verdicts: [Verdict], hasWritten: Bool
   ) {
@@ -72,7 +90,7 @@ final class Referee {
       verdicts = try receipt.recoverVerdicts(in: db.database)
     }
     let commands = NestedCommands(core.engine, session)
-    let changes: Int64 = core.engine.dirty
+    let changeCountBefore: Int64 = core.engine.dirty
     isJudging = true
     references.update(from: core.engine)
     journal.beginTransaction()
@@ -80,62 +98,68 @@ final class Referee {
     verdicts.reserveCapacity(batch.entries.count)
     for (index, entry) in batch.entries.enumerated() {
       let name = Reservations.Name(sender: batch.sender, claim: entry.claim.name)
-      // It builds on the entry before it. Its condition could hold by chance, and it would then use up that entry's
-      // turn.
+      // An entry with the same claim name as the previous entry builds on that entry. If the previous entry had a
+      // conflict or has to wait, this entry gets the same verdict without being checked. Its conditions could hold by
+      // chance, and applying it would use up the reservation that the previous entry needs.
       if let last: Verdict = verdicts.last, last.isObstacle, batch.entries[index - 1].claim.name == entry.claim.name {
-        if entry.footprint.rehearsal != nil { turns.widenPlace(name, for: entry) }
+        if entry.footprint.rehearsal != nil { reservations.widen(name, for: entry) }
         verdicts.append(last)
         continue
       }
-      do { verdicts.append(try judge(entry, as: name, commands, in: db)) } catch {
-        turns.leave(name)
+      do {
+        verdicts.append(try judge(entry, as: name, commands: commands, in: db))
+      } catch {
+        reservations.release(name)
         verdicts.append(error is Unchecked ? .unchecked : .failed(error as? TernError ?? TernError(ofCommand: error)))
       }
     }
-    turns.endBatch()
+    reservations.endBatch()
     sequences.endBatch()
     isJudging = false
-    let hasWritten: Bool = batch.entries.isEmpty || core.engine.dirty != changes || core.engine.effects.isPending
+    let hasWritten: Bool =
+      batch.entries.isEmpty || core.engine.dirty != changeCountBefore || core.engine.effects.isPending
     if hasWritten { try keep(verdicts, as: batch.receipt, in: db) }
     return (verdicts, hasWritten)
   }
 
   private func judge(
-    _ entry: CommitEntry, as name: Reservations.Name, _ commands: NestedCommands, in db: borrowing Writer
-  )
-    throws -> Verdict
-  {
-    if let pauser: Reservations.Name = turns.pauser?.name, pauser != name, !entry.isEmpty { return .wait("") }
+    _ entry: CommitEntry, as name: Reservations.Name, commands: NestedCommands, in db: borrowing Writer
+  ) throws -> Verdict {
+    let isPausedForOther: Bool = reservations.pauser.map { $0.name != name } ?? false
+    if isPausedForOther, !entry.isEmpty { return .wait("") }
     if case .ids(let requests) = entry.work {
       var ids: [Int] = []
       for request in requests {
-        try checkRight(to: request.counter, commands)
+        try checkPermission(to: request.counter, commands: commands)
         ids.append(try sequences.grant(request, in: db))
       }
       return .ids(ids, term: sequences.term)
     }
     for use in entry.ids {
-      try checkRight(to: use.counter, commands)
+      try checkPermission(to: use.counter, commands: commands)
       let isInsert: Bool = entry.footprint.rehearsal == nil
-      // A guess from before a flush would continue the former sequence.
+      // An insert's guessed id is only accepted if it is exactly the counter's next value. Otherwise a guess made
+      // before a flush would continue the old sequence, although the flush has reset the counter.
       let isBadGuess: Bool = try isInsert && use.source == .guess && db.counter(use.counter).adding(1) != use.first
       if !isBadGuess, try sequences.accepts(use, in: db) { continue }
-      // An insert gets another id at once. A closure may need other ids in its next run.
+      // The id was refused. An insert is granted a replacement right away. A closure is only told that its ids are
+      // stale, because it may need different ids when it runs again.
       guard isInsert else { return .staleIDs }
       return .ids([try sequences.grant(IDRequest(counter: use.counter, count: 1), in: db)], term: sequences.term)
     }
-    if let verdict: Verdict = obstacle(to: entry, as: name, in: db.reader) { return verdict }
-    turns.leave(name)
-    guard case .effects = entry.work else { return .applied(try run(entry, commands, in: db)) }
+    if let verdict: Verdict = conflictOrWait(for: entry, as: name, in: db.reader) { return verdict }
+    reservations.release(name)
+    guard case .effects = entry.work else { return .applied(try run(entry, commands: commands, in: db)) }
     let now: Int64 = db.unixMilliseconds
     let reply: [UInt8] = try Rehearsal.replay(in: core.engine, at: entry.footprint.rehearsal?.time ?? .max) {
-      try apply(entry, commands, in: db, now: now)
+      try apply(entry, commands: commands, in: db, now: now)
     }
     for use in entry.ids { sequences.markUsed(use, in: db) }
     return .applied(reply)
   }
 
-  private func checkRight(to counter: Bytes, _ commands: NestedCommands) throws {
+  /// Throws unless the sender's user may advance an id counter, which requires permission for INCRBY or SET on its key.
+  private func checkPermission(to counter: Bytes, commands: NestedCommands) throws {
     guard commands.session.gates.contains(.restricted) else { return }
     func check(_ name: StaticString) throws {
       _ = try KeyspaceRequest(name).value(counter).value(1).withViews { try commands.check(Array($0), isEffect: true) }
@@ -143,44 +167,49 @@ final class Referee {
     do { try check("INCRBY") } catch { try check("SET") }
   }
 
-  // MARK: conflicts and turns
+  // MARK: conflicts and reservations
 
-  private func obstacle(to entry: CommitEntry, as name: Reservations.Name, in db: borrowing Reader) -> Verdict? {
+  /// Returns a `conflict` verdict if the entry's conditions fail, a `wait` verdict if another call has priority, or nil
+  /// if the entry can be applied. A rejected entry gets the reservation that its claim asks for.
+  private func conflictOrWait(for entry: CommitEntry, as name: Reservations.Name, in db: borrowing Reader) -> Verdict? {
     var conflict: Bytes? = ""
     var written: [Bytes] = []
     if case .turn = entry.work {
       written = entry.footprint.keys.map(\.name)
     } else {
-      // Nobody has written during a pause, so the entry can take effect at its start. Otherwise steady expiry could
-      // starve it.
-      conflict = Rehearsal.replay(in: core.engine, at: turns.pauser?.since ?? .max) {
-        entry.footprint.conflict(in: db, journal)
+      // If all other writers are paused, the conditions are checked as of the time when the pause began. That is valid
+      // because nothing has been written since. Otherwise keys that keep expiring could make every attempt conflict.
+      conflict = Rehearsal.replay(in: core.engine, at: reservations.pauser?.since ?? .max) {
+        entry.footprint.conflict(in: db, journal: journal)
       }
       if conflict != nil { core.process.vitals.conflicts += 1 }
-      if !turns.isEmpty { written = entry.commands.withUnsafeBytes(changedKeys) }
+      if !reservations.isEmpty { written = entry.commands.withUnsafeBytes(changedKeys) }
     }
     if let conflict, entry.claim.level == .nothing {
-      turns.leave(name)
+      reservations.release(name)
       return .conflict(conflict, time: nil)
     }
-    let reserved: Bytes? = turns.isEmpty ? nil : turns.reserved(among: written, for: name)
+    let reserved: Bytes? = reservations.isEmpty ? nil : reservations.reserved(among: written, for: name)
     guard let key: Bytes = reserved ?? conflict else { return nil }
-    turns.keepPlace(name, for: entry, conflict: conflict)
+    reservations.reserve(name, for: entry, conflict: conflict)
     guard reserved == nil else { return .wait(key, value: db.database.valueHash(key)) }
     guard entry.claim.level == .everything else { return .conflict(key, time: nil) }
-    return turns.pauseOthers(for: name, entry.claim).map { .conflict(key, time: $0) } ?? .wait(key)
+    guard let pauseStart: Int64 = reservations.pauseOthers(for: name, claim: entry.claim) else { return .wait(key) }
+    return .conflict(key, time: pauseStart)
   }
 
   func changedKeys(of commands: UnsafeRawBufferPointer) -> [Bytes] {
     var keys: [Bytes] = []
-    try? forEach(commands) { _ = scan.visitChangedKeys(core.engine.table) { keys.append(Bytes(keyspaceBytes: $0)) } }
+    try? forEachCommand(in: commands) {
+      _ = scan.visitChangedKeys(core.engine.table) { keys.append(Bytes(keyspaceBytes: $0)) }
+    }
     return keys
   }
 
-  // MARK: applying
+  // MARK: applying entries
 
-  /// Calls `body` while `scan` has the arguments of each command.
-  private func forEach(_ commands: UnsafeRawBufferPointer, _ body: () throws -> Void) throws {
+  /// Calls `body` once for each encoded command. During each call, `scan.arguments` holds that command's arguments.
+  private func forEachCommand(in commands: UnsafeRawBufferPointer, body: () throws -> Void) throws {
     var start: Int = 0
     while start < commands.count {
       guard let end: Int = scan.read(commands, at: start) else {
@@ -191,11 +220,12 @@ final class Referee {
     }
   }
 
-  /// As with EXEC, no command runs if one is refused.
-  private func run(_ entry: CommitEntry, _ commands: NestedCommands, in db: borrowing Writer) throws -> [UInt8] {
+  /// Runs the commands of an entry, and returns their encoded replies. As in a Redis MULTI/EXEC transaction, all
+  /// commands are checked first, and none of them runs if any is refused.
+  private func run(_ entry: CommitEntry, commands: NestedCommands, in db: borrowing Writer) throws -> [UInt8] {
     try entry.commands.withUnsafeBytes { bytes in
       var records: ArraySlice<UnsafeMutablePointer<CommandRecord>> = []
-      try forEach(bytes) { records.append(try commands.check(scan.arguments, isEffect: false)) }
+      try forEachCommand(in: bytes) { records.append(try commands.check(scan.arguments, isEffect: false)) }
       if GrowthGuard(core.engine) != nil, records.contains(where: NestedCommands.needsMemory) {
         throw CommandError.outOfMemory
       }
@@ -205,24 +235,22 @@ final class Referee {
       } else if records.count == 1, let record = records.first,
         case let deleted = references.targets(deletedBy: scan.arguments, in: db.database), !deleted.isEmpty
       {
-        // An instance that knows of no reference deletes a record in this way.
+        // An instance that does not know about references to a record deletes the record with a plain DEL, so the
+        // leader has to apply its own rules for those references.
         try core.engine.runCustom(CommitCommand.name, for: commands.session) {
           commands.run(record, scan.arguments, into: &replies)
           try references.enforce(afterDeleting: deleted, by: entry, in: db)
         }
-      } else if records.contains(where: { $0.pointee.flags.contains(.runsScript) }),
-        core.program.obstacles?.isOn == true,
-        let notes = core.program.obstacles as? ObstacleNotes
-      {
+      } else if records.contains(where: { $0.pointee.flags.contains(.runsScript) }), let notes = activeObstacleNotes {
         var requests: ArraySlice<KeyspaceRequest> = entry.forwarded?.commands[...] ?? []
-        try forEach(bytes) {
+        try forEachCommand(in: bytes) {
           guard let record = records.popFirst() else { return }
           let request: KeyspaceRequest =
             requests.popFirst() ?? KeyspaceRequest(words: scan.arguments.map { Bytes(Array($0.buffer)) })
           notes.watchScript(request, in: core.engine) { commands.run(record, scan.arguments, into: &replies) }
         }
       } else {
-        try forEach(bytes) {
+        try forEachCommand(in: bytes) {
           if let record = records.popFirst() { commands.run(record, scan.arguments, into: &replies) }
         }
       }
@@ -230,8 +258,17 @@ final class Referee {
     }
   }
 
-  /// - Parameter now: the leader's time of day, while `db` has that of the rehearsal
-  private func apply(_ entry: CommitEntry, _ commands: NestedCommands, in db: borrowing Writer, now: Int64) throws
+  /// The collector of reasons why the program would not work on a Redis Cluster, or nil if that check is turned off.
+  private var activeObstacleNotes: ObstacleNotes? {
+    core.program.obstacles?.isOn == true ? core.program.obstacles as? ObstacleNotes : nil
+  }
+
+  /// Applies the writes of an entry atomically: if one of them fails, all are undone. Returns an empty reply, unless
+  /// the entry is a conditional SET that found its key already present.
+  ///
+  /// `now` is the leader's actual time in milliseconds since 1970. It is passed separately because the clock of `db` is
+  /// set back to the time of the rehearsal.
+  private func apply(_ entry: CommitEntry, commands: NestedCommands, in db: borrowing Writer, now: Int64) throws
     -> [UInt8]
   {
     try entry.commands.withUnsafeBytes { bytes in
@@ -239,13 +276,10 @@ final class Referee {
       var reply: [UInt8] = []
       func applyAll(in db: borrowing Writer) throws {
         var deleted: [RecordAddress] = []
-        try forEach(bytes) {
+        try forEachCommand(in: bytes) {
           let record: UnsafeMutablePointer<CommandRecord> = try commands.check(scan.arguments, isEffect: true)
-          if scan.arguments.count == 5, record.pointee.fullName == "set",
-            try storeOnceRecord(scan.arguments, of: entry, in: db, now: now)
-          {
-            return
-          }
+          let isSetWithExpiry: Bool = scan.arguments.count == 5 && record.pointee.fullName == "set"
+          if isSetWithExpiry, try storeOnceRecord(scan.arguments, of: entry, in: db, now: now) { return }
           if commands.session.databaseIndex == 0, record.pointee.fullName == "set" {
             try references.check(set: scan.arguments, in: db.database)
             try checkUnique(scan.arguments, for: entry)
@@ -261,10 +295,12 @@ final class Referee {
         if !deleted.isEmpty { try references.enforce(afterDeleting: deleted, by: entry, in: db) }
         try growth?.check()
       }
-      // A single command needs no savepoint.
-      if growth == nil, scan.read(bytes, at: 0) == bytes.count,
-        references.targets(deletedBy: scan.arguments, in: db.database).isEmpty
-      {
+      // A single command is atomic by itself. It needs no savepoint for a rollback, unless the memory check or the
+      // rules for references could still fail after it has run.
+      let needsNoSavepoint: Bool =
+        growth == nil && scan.read(bytes, at: 0) == bytes.count
+        && references.targets(deletedBy: scan.arguments, in: db.database).isEmpty
+      if needsNoSavepoint {
         try applyAll(in: db)
       } else {
         try core.engine.runCustom(CommitCommand.name, for: commands.session) { try applyAll(in: db) }
@@ -273,45 +309,57 @@ final class Referee {
     }
   }
 
-  /// For `SET key value PXAT time`. The first call with that id may have come from another instance.
+  /// Handles a `SET key value PXAT time` that creates a `OnceRecord`, which keeps a call with an id from running twice.
   ///
-  /// - Returns: true if the sender's clock is behind, so that the record was stored here, for its full lifetime
+  /// The leader checks whether an earlier record for the id has expired prematurely. The sender cannot rule that out,
+  /// because the first call with that id may have come from another instance.
+  ///
+  /// - Returns: true if this method has stored the record itself, so the caller must skip the SET. It does so when the
+  ///   sender's clock is behind, to give the record its full lifetime by the leader's clock.
   private func storeOnceRecord(_ set: [ArgumentView], of entry: CommitEntry, in db: borrowing Writer, now: Int64) throws
     -> Bool
   {
     let database: TernEngine.Database = db.database
-    guard set[1].buffer.starts(with: OnceRecord.prefix.utf8), let expiry: Int64 = Decimal.parse(set[4].buffer),
-      let time: Int64 = entry.footprint.rehearsal?.time, case let key = Bytes(keyspaceBytes: set[1].buffer),
-      database.peek(key) == nil
-    else { return false }
+    guard set[1].buffer.starts(with: OnceRecord.prefix.utf8) else { return false }
+    guard let expiry: Int64 = Decimal.parse(set[4].buffer) else { return false }
+    guard let rehearsalTime: Int64 = entry.footprint.rehearsal?.time else { return false }
+    let key = Bytes(keyspaceBytes: set[1].buffer)
+    guard database.peek(key) == nil else { return false }
+    let lifetime: Int64 = expiry &- rehearsalTime
     let memory: CommitMemory = CommitMemory.of(core)
     try memory.onceIDs.checkAbsence(of: key, database: database.index, on: core)
-    memory.onceIDs.note(key, database: database.index, milliseconds: expiry &- time, on: core)
-    guard now &- time > ClockSteps.millisecondsMin else { return false }
+    memory.onceIDs.note(key, database: database.index, milliseconds: lifetime, on: core)
+    let isSenderBehind: Bool = now &- rehearsalTime > ClockSteps.millisecondsMin
+    guard isSenderBehind else { return false }
     try db.set(
-      key, Bytes(keyspaceBytes: set[2].buffer), expiresIn: .milliseconds(expiry &- time &+ now &- db.unixMilliseconds))
+      key, Bytes(keyspaceBytes: set[2].buffer), expiresIn: .milliseconds(lifetime &+ now &- db.unixMilliseconds))
     return true
   }
 
-  /// The unique indexes of the leader also hold for a sender that lacks them.
+  /// Throws if a SET would violate one of the leader's unique indexes, even if the sender has not declared that index.
+  /// Throws `Unchecked` if the sender relies on a unique index that the leader cannot check.
   private func checkUnique(_ set: [ArgumentView], for entry: CommitEntry) throws {
     let key: UnsafeRawBufferPointer = set[1].buffer
     let view = IndexView(core.engine) { $0.layout.hasUniqueIndex && $0.layout.id(of: key) != nil }
     guard view != nil || !entry.uniqueIndexes.isEmpty else { return }
     guard let view, let id: [UInt8] = view.set.layout.id(of: key) else { throw Unchecked() }
-    if set.count > 3, set[3].buffer.elementsEqual("NX".utf8), view.exists(key) { return }
+    let isOnlyIfAbsent: Bool = set.count > 3 && set[3].buffer.elementsEqual("NX".utf8)
+    if isOnlyIfAbsent, view.exists(key) { return }
     if !entry.uniqueIndexes.isEmpty, (view.set.schema as? any NamedSchema)?.enforces(entry.uniqueIndexes) != true {
       throw Unchecked()
     }
-    do { try view.checkUnique(Bytes(keyspaceBytes: set[2].buffer), id: id) } catch is DocumentError {
-      // Only the sender can check a record that this version cannot read.
+    do {
+      try view.checkUnique(Bytes(keyspaceBytes: set[2].buffer), id: id)
+    } catch is DocumentError {
+      // The leader's version of the program cannot read this record, so only the sender can check its unique values.
       guard entry.uniqueIndexes.isEmpty else { throw Unchecked() }
     }
   }
 }
 
 extension TernEngine.Database {
-  /// Equal on all members; nil unless the key holds a short string.
+  /// Returns a hash of the key's value, which is the same on all members. Returns nil unless the key holds a string of
+  /// at most 16 KiB.
   func valueHash(_ key: Bytes) -> Int64? {
     guard let entry: Entry = peek(key), entry.type == .string else { return nil }
     return entry.withStringBytes { $0.count <= 16 << 10 ? Int64(truncatingIfNeeded: XXH3.hash($0)) : nil }
@@ -319,6 +367,7 @@ extension TernEngine.Database {
 }
 
 extension Bytes {
-  /// The same in every process, so that a seed repeats a simulation.
+  /// A hash that is the same in every process, unlike `hashValue`. A simulation needs that to be reproducible from its
+  /// seed.
   var stableHash: Int { array.withUnsafeBytes { Int(truncatingIfNeeded: XXH3.hash($0)) } }
 }
