@@ -286,7 +286,7 @@ extension SimulatedCluster {
         case .notHere: break
         }
       }
-      guard world.now < end else { throw TernError.notApplied("no leader took the call in \(limit)", reason) }
+      guard world.now < end else { throw TernError.notApplied("no leader took the call in \(limit)", reason: reason) }
       world.run(for: min(20, end - world.now))
     }
   }

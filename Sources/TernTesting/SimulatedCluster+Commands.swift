@@ -33,7 +33,7 @@ extension SimulatedCluster: KeyspaceWriting {
       if let node = leadingNode { crashUnacknowledged(node) }
       throw TernError(.outcomeUnknown, "UNCERTAIN the connection was lost; the write may or may not have been applied")
     case .reply(let value): return Reply(value)
-    case .notSent(let reason): throw TernError.notApplied("no primary took the call in \(commandLimit)", reason)
+    case .notSent(let reason): throw TernError.notApplied("no primary took the call in \(commandLimit)", reason: reason)
     case .unknown(let reason):
       throw TernError(.outcomeUnknown, "UNCERTAIN \(reason); the write may or may not have been applied")
     }

@@ -62,7 +62,7 @@ final class SimulatedCommitDriver: CommitDriver, @unchecked Sendable {
   func withNode<Value>(_ body: (CommitPump) throws -> Value) rethrows -> Value? {
     reviewCarrier()
     guard let node: SimulatedNode = carrier?.node else { return nil }
-    return try cluster.world.perform(in: node) { try body(CommitPump(self, $0, time: $1)) }
+    return try cluster.world.perform(in: node) { try body(CommitPump(self, core: $0, time: $1)) }
   }
 
   func step() {
@@ -92,7 +92,7 @@ final class SimulatedCommitDriver: CommitDriver, @unchecked Sendable {
 
   func forward(
     _ commands: ForwardedCommands, to address: ServerAddress, withinMilliseconds limit: Int64,
-    _ completion: @escaping @Sendable (Result<[RESPValue], LeaderLinkFailure>) -> Void
+    completion: @escaping @Sendable (Result<[RESPValue], LeaderLinkFailure>) -> Void
   ) -> GiveUp {
     let request = Request(commands)
     request.completion = completion

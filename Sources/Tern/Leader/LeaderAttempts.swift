@@ -44,7 +44,7 @@ package struct LeaderAttempts {
     }
     let pause: Duration = .milliseconds(Self.pauses[min(count, Self.pauses.count - 1)])
     count += 1
-    guard pause < timeLeft() else { throw TernError.notApplied("no leader took the call in \(limit)", reason) }
+    guard pause < timeLeft() else { throw TernError.notApplied("no leader took the call in \(limit)", reason: reason) }
     return .pause(pause)
   }
 }

@@ -34,7 +34,7 @@ extension Node {
       }
       let start: DefaultTracerClock.Timestamp = DefaultTracerClock.now
       await body()
-      guard case .at(let host, let port) = call.leader.place else { return }
+      guard case .at(let host, let port) = call.leader.address else { return }
       let span: any Span = startSpan("tern.forward", ofKind: .client, at: start)
       if span.isRecording { Self.describe(span, entry.forwarded, host, port) }
       if case .failed(let error) = call.outcome { span.recordError(error) }

@@ -103,7 +103,7 @@ extension RedisClusterKeyspace {
       }
       let pause = Duration.milliseconds(Self.pauses[min(attempts, Self.pauses.count - 1)])
       attempts += 1
-      guard uptime + pause < end else { throw TernError.notApplied("no server took it in time", reason) }
+      guard uptime + pause < end else { throw TernError.notApplied("no server took it in time", reason: reason) }
       try await self.pause(for: pause)
     }
   }

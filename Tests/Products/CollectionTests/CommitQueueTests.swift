@@ -227,7 +227,7 @@ private struct Stamp: CustomCommand {
       try #require(trio.cluster.world.nodes.compactMap(\.core).first { $0.isConnectedToPrimary }), assuming: .batches,
       now: 0)
     let call = queue.begin(CommitOptions(database: 0, limit: .seconds(5), durability: nil))
-    queue.submit(.line("k"), of: call)
+    queue.submit(.joinKeyQueue("k"), of: call)
     for verdict in [Verdict.conflict("k", time: nil), .applied([])] {
       _ = queue.start(call)
       queue.submit(.send(KeyChange(key: "k", action: .set("b"), condition: .equal("a")).entry), of: call)
@@ -236,7 +236,7 @@ private struct Stamp: CustomCommand {
       queue.release(queue.takeCaughtUp { _ in true })
       #expect(call.isRunning == !verdict.isFinal)
     }
-    #expect(call.isSent && queue.lines.isEmpty, "the next update of the key need not wait")
+    #expect(call.isSent && queue.keyQueues.isEmpty, "the next update of the key need not wait")
 
     let other = queue.begin(call.options)
     queue.submit(.send(KeyChange(key: "other", action: .delete).entry), of: other)
@@ -258,7 +258,7 @@ private struct Stamp: CustomCommand {
   @Test func `an update that waits for a turn runs again when its key changes, but only three times`() async throws {
     var queue = CommitQueue(name: "test")
     let call = queue.begin(CommitOptions(database: 0, limit: .seconds(5), durability: nil))
-    queue.submit(.line("k"), of: call)
+    queue.submit(.joinKeyQueue("k"), of: call)
     for run in 1...4 {
       _ = queue.start(call)
       queue.submit(.send(KeyChange(key: "k", action: .set("b"), condition: .equal("a")).entry), of: call)

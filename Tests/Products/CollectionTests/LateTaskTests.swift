@@ -12,7 +12,7 @@ private final class Bench {
 
   func join() -> CommitCall {
     let call = begin()
-    queue.submit(.line("k"), of: call)
+    queue.submit(.joinKeyQueue("k"), of: call)
     return call
   }
 
@@ -59,11 +59,11 @@ private final class Bench {
   @discardableResult func pass(_ milliseconds: Int) -> Int {
     (0..<milliseconds).reduce(0) { count, _ in
       // As on a busy node, which runs the queue before its timer.
-      let due = queue.nextTime.map { min($0, queue.turns.reviewTime) } ?? .max
+      let due = queue.nextTime.map { min($0, queue.reservations.reviewTime) } ?? .max
       queue.now += 1
       guard due <= queue.now else { return count }
       queue.endPauses(logEnd: 0)
-      return count + (queue.reviewTurns()?.batch.entries.count ?? 0)
+      return count + (queue.reviewReservations()?.batch.entries.count ?? 0)
     }
   }
 
@@ -87,7 +87,7 @@ private final class Bench {
       #expect(calls.filter(\.isWoken).count == 1 && bench.run(call))
       bench.pass(1)
     }
-    #expect(bench.answer(.applied([])) == [1, 2, 3, 4, 5] && bench.queue.lines.isEmpty)
+    #expect(bench.answer(.applied([])) == [1, 2, 3, 4, 5] && bench.queue.keyQueues.isEmpty)
   }
 
   @Test func `a task that does not run holds up neither earlier nor later updates`() {
@@ -97,7 +97,7 @@ private final class Bench {
     #expect(bench.answer(.applied([])) == [1])
     #expect(bench.run(last) && bench.answer(.applied([])) == [1])
     bench.pass(1000)
-    #expect(bench.run(stuck) && bench.answer(.applied([])) == [1] && bench.queue.lines.isEmpty)
+    #expect(bench.run(stuck) && bench.answer(.applied([])) == [1] && bench.queue.keyQueues.isEmpty)
   }
 
   @Test func `a chain of closures leaves without a task that does not run`() {
@@ -152,7 +152,7 @@ private final class Bench {
   @Test func `a task that arrives after its deadline sends nothing`() {
     let call = bench.join()
     bench.queue.now = 6000
-    #expect(bench.start(call) && bench.queue.lines.isEmpty)
+    #expect(bench.start(call) && bench.queue.keyQueues.isEmpty)
     #expect(#expect(throws: TernError.self) { try call.check() }?.code == .unavailable)
   }
 

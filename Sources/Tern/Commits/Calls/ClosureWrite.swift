@@ -41,7 +41,7 @@ final class ClosureWrite {
     case .verdict(.applied):
       if let failure { throw failure }
       if call.reads != nil {
-        driver.state.lineHints.withLock { $0.note(call, hasCompeted: hasCompeted, at: site, now: call.times.resumed) }
+        driver.state.contentionHints.withLock { $0.note(call, hasCompeted: hasCompeted, at: site, now: call.times.resumed) }
       }
       return nil
     case .verdict(.conflict(_, let named)): time = named
@@ -53,7 +53,7 @@ final class ClosureWrite {
     }
     if let key: Bytes = hintedLine(for: call, driver) {
       call.reads = ClosureReads(KeyTracker(), Footprint())
-      return .line(key)
+      return .joinKeyQueue(key)
     }
     let request: CommitRequest?
     do {
@@ -72,7 +72,7 @@ final class ClosureWrite {
   private func hintedLine(for call: CommitCall, _ driver: any CommitDriver) -> Bytes? {
     guard mayChain, !call.leader.isHere, call.leader.dialect == .batches, call.reads == nil, !call.options.runsOnce
     else { return nil }
-    return driver.state.lineHints.withLock { $0.line(at: site, now: call.times.resumed) }
+    return driver.state.contentionHints.withLock { $0.line(at: site, now: call.times.resumed) }
   }
 
   /// Runs the closure in a transaction that can be undone, and notes its error.
@@ -110,7 +110,7 @@ final class ClosureWrite {
     let (engine, referee): (Engine, Referee) = (pump.core.engine, Referee.of(pump.core))
     call.chains = false
     if let reason: String = pump.delay(call.options.durability, since: call.times.began) { return .pause(reason) }
-    if let pauser: Reservations.Name = referee.turns.pauser?.name, pauser != name { return .send(CommitEntry(.turn)) }
+    if let pauser: Reservations.Name = referee.reservations.pauser?.name, pauser != name { return .send(CommitEntry(.turn)) }
     var departure: Flight.Departure?
     let request: CommitRequest? = try pump.transact(call.options.durability) {
       let db = try Writer(engine, call.options.database, coder: pump.driver.coder)
@@ -126,27 +126,27 @@ final class ClosureWrite {
       }
       let hasEffects: Bool = failure == nil && engine.hasHostChanges
       if failure == nil { engine.commitHostTransaction() } else { engine.rollBackHostTransaction() }
-      referee.turns.leave(name)
-      referee.turns.endBatch()
+      referee.reservations.release(name)
+      referee.reservations.endBatch()
       if failure != nil, call.options.runsOnce { return nil }
       if let unreadiness { return .pause(unreadiness) }
       if !hasEffects, ShortcutPlants.has(.leaderReturnsUncommitted) { return nil }
-      departure = pump.driver.withQueue { $0.adopt(call, hasEffects: hasEffects, pump.holds) }
+      departure = pump.driver.withQueue { $0.adopt(call, hasEffects: hasEffects, holds: pump.holds) }
       try referee.keep([.applied([])], as: departure?.batch.receipt, in: db)
       return .commit
     }
     if let departure {
       pump.awaitCommit(
-        of: departure, [.applied([])], diskMillisecondsMax: call.options.runsOnce ? WriteWait.millisecondsMax : .max)
+        of: departure, verdicts: [.applied([])], diskMillisecondsMax: call.options.runsOnce ? WriteWait.millisecondsMax : .max)
     }
     return request
   }
 
   /// An entry that waits for the keys that the closure has written; nil if no other call has claimed them.
   private static func turn(for name: Reservations.Name, _ referee: Referee, _ engine: Engine) -> CommitEntry? {
-    guard !referee.turns.isEmpty else { return nil }
+    guard !referee.reservations.isEmpty else { return nil }
     let keys: [Bytes] = referee.changedKeys(of: engine.effects.pendingBytes)
-    guard let key: Bytes = referee.turns.reserved(among: keys, for: name) else { return nil }
+    guard let key: Bytes = referee.reservations.reserved(among: keys, for: name) else { return nil }
     let entry = CommitEntry(.turn)
     entry.footprint.keys = keys.map { ($0, $0 == key ? .unchanged : .present) }
     return entry
@@ -184,7 +184,7 @@ final class ClosureWrite {
       run(body, call, pump, watch: &watch, nil)
       // A nested command that fails can only be undone alone if nothing was written before it.
       needsOwnSavepoint = engine.hostTransactionFailure != nil
-      guard mayChain, call.line != nil else { return }
+      guard mayChain, call.contendedKey != nil else { return }
       let own = UnsafeRawBufferPointer(rebasing: engine.effects.pendingBytes.dropFirst(start + pendingByteCount))
       writes = failure == nil ? PendingWrites(effects: own, ids: ids?.uses ?? [], in: database) : PendingWrites()
     }
@@ -198,11 +198,11 @@ final class ClosureWrite {
     entry.isSingleCommit = dialect == .singleCommits
     entry.writes = writes
     hasCompeted =
-      call.line.map { writes?.values[$0] != nil && (call.reruns > 0 || pending?.values[$0] != nil) } ?? false
+      call.contendedKey.map { writes?.values[$0] != nil && (call.reruns > 0 || pending?.values[$0] != nil) } ?? false
     if let pending, let watch, needsOwnSavepoint || !entry.footprint.rebase(onto: pending, watch, in: database) {
       mayChain = false
       call.counts.earlyRuns += 1
-      return .line(call.line ?? "")
+      return .joinKeyQueue(call.contendedKey ?? "")
     }
     call.chains = false
     if mayChain, let watch {

@@ -40,14 +40,14 @@ package struct CommandWrite {
       batch = try makeBatch()
       return .send(entry)
     default:
-      if case .at = call.leader.place, batch == nil { batch = try makeBatch() }
+      if case .at = call.leader.address, batch == nil { batch = try makeBatch() }
       // `CommitBatch.keepsLeases` needs the command's name.
       if options.durability == .async, batch == nil { batch = try? makeBatch() }
       return .send(entry)
     }
     if outcome.replies.count == 1, case .failure(let error) = outcome.replies[0], !error.isOutcomeUnknown,
       error.serverCode == NotLeading.indexing || error.mayPass && options.outwaitsRefusals
-        || call.leader.awaitsSuccessor(after: error, options)
+        || call.leader.awaitsSuccessor(after: error, options: options)
     {
       return .pause(error.message)
     }

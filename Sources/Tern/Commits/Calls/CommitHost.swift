@@ -101,7 +101,7 @@ extension CommitCall {
     if outcome.isFinal {
       if options.wantsToken, let position { WriteTokens.current?.note(ConsistencyToken(position)) }
     } else if options.cancellation != .isIgnored, Task.isCancelled {
-      if case .doubt(let reason) = obstacle { throw TernError.uncertain(reason) }
+      if case .unknownOutcome(let reason) = blocker { throw TernError.uncertain(reason) }
       throw CancellationError()
     }
   }

@@ -77,7 +77,7 @@ struct KeyWrite {
       if change == nil, let request: CommitRequest = try chooseID(of: counter, call, driver, prepare) { return request }
       if change == nil { return .send(CommitEntry(.ids([IDRequest(counter: counter, count: idStep)]))) }
     case .value(let key):
-      guard call.line != nil || driver.withQueue({ $0.openLine(key, for: call) }) else { return .line(key) }
+      guard call.contendedKey != nil || driver.withQueue({ $0.openKeyQueue(key, for: call) }) else { return .joinKeyQueue(key) }
       var old: Bytes?
       if closure == nil, case .some(let pending) = call.pendingValue {
         old = pending

@@ -42,7 +42,7 @@ extension Leader: CommitHost {
       if let site { node.closures.note(held, site) }
     }
     request = try node.closures.timed(&held) {
-      try body(CommitPump(driver, host.core, time: host.clock.wallMilliseconds()))
+      try body(CommitPump(driver, core: host.core, time: host.clock.wallMilliseconds()))
     }
     return request
   }

@@ -36,13 +36,13 @@ struct ContentionHints {
   mutating func note(_ call: CommitCall, hasCompeted: Bool, at site: CallSite, now: Int64) {
     guard hasCompeted || !hints.isEmpty else { return }
     let place = Place(site)
-    guard var hint: Hint = hints[place] ?? call.line.map({ Hint(key: $0) }) else { return }
+    guard var hint: Hint = hints[place] ?? call.contendedKey.map({ Hint(key: $0) }) else { return }
     guard call.chains, call.reads?.keys.contains(hint.key) == true, hints.count <= Self.placesMax else {
       hints[place] = nil
       return
     }
     hint.streak += 1
-    if hasCompeted, call.line == hint.key { hint.end = now + Self.milliseconds }
+    if hasCompeted, call.contendedKey == hint.key { hint.end = now + Self.milliseconds }
     hints[place] = hint
   }
 }
