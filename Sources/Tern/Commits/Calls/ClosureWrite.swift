@@ -52,7 +52,7 @@ final class ClosureWrite {
     case .verdict(.applied):
       if let failure { throw failure }
       if call.reads != nil {
-        driver.state.lineHints.withLock { $0.note(call, hasCompeted: hasCompeted, at: site, now: call.times.resumed) }
+        driver.state.contentionHints.withLock { $0.note(call, hasCompeted: hasCompeted, at: site, now: call.times.resumed) }
       }
       return nil
     case .verdict(.conflict(_, let time)): rehearsalTime = time
@@ -64,7 +64,7 @@ final class ClosureWrite {
     }
     if let key: Bytes = hintedKey(for: call, driver: driver) {
       call.reads = ClosureReads(KeyTracker(), footprint: Footprint())
-      return .line(key)
+      return .joinKeyQueue(key)
     }
     let request: CommitRequest?
     do {
@@ -90,7 +90,7 @@ final class ClosureWrite {
     guard chainsOnFollower else { return nil }
     let awaitsFirstRehearsal: Bool = call.reads == nil && !call.options.runsOnce
     guard awaitsFirstRehearsal else { return nil }
-    return driver.state.lineHints.withLock { $0.contendedKey(at: site, now: call.times.resumed) }
+    return driver.state.contentionHints.withLock { $0.contendedKey(at: site, now: call.times.resumed) }
   }
 
   /// Runs the closure and stores its error in `failure`. The caller must have begun a transaction that can be undone.
@@ -132,7 +132,7 @@ final class ClosureWrite {
     let referee: Referee = Referee.of(pump.core)
     call.chains = false
     if let reason: String = pump.delay(call.options.durability, since: call.times.began) { return .pause(reason) }
-    if let pauser: Reservations.Name = referee.turns.pauser?.name, pauser != name {
+    if let pauser: Reservations.Name = referee.reservations.pauser?.name, pauser != name {
       return .send(CommitEntry(.reservation))
     }
     var departure: Flight.Departure?
@@ -155,18 +155,18 @@ final class ClosureWrite {
       } else {
         engine.rollBackHostTransaction()
       }
-      referee.turns.leave(name)
-      referee.turns.endBatch()
+      referee.reservations.release(name)
+      referee.reservations.endBatch()
       if failure != nil, call.options.runsOnce { return nil }
       if let notReadyReason { return .pause(notReadyReason) }
       if !hasEffects, ShortcutPlants.has(.leaderReturnsUncommitted) { return nil }
-      departure = pump.driver.withQueue { $0.adopt(call, hasEffects: hasEffects, pump.holds) }
+      departure = pump.driver.withQueue { $0.adopt(call, hasEffects: hasEffects, holds: pump.holds) }
       try referee.keep([.applied([])], as: departure?.batch.receipt, in: db)
       return .commit
     }
     if let departure {
       pump.awaitCommit(
-        of: departure, [.applied([])], diskMillisecondsMax: call.options.runsOnce ? WriteWait.millisecondsMax : .max)
+        of: departure, verdicts: [.applied([])], diskMillisecondsMax: call.options.runsOnce ? WriteWait.millisecondsMax : .max)
     }
     return request
   }
@@ -175,9 +175,9 @@ final class ClosureWrite {
   /// has reserved any of them.
   private static func reservationEntry(for name: Reservations.Name, referee: Referee, in engine: Engine) -> CommitEntry?
   {
-    guard !referee.turns.isEmpty else { return nil }
+    guard !referee.reservations.isEmpty else { return nil }
     let keys: [Bytes] = referee.changedKeys(of: engine.effects.pendingBytes)
-    guard let key: Bytes = referee.turns.reserved(among: keys, for: name) else { return nil }
+    guard let key: Bytes = referee.reservations.reserved(among: keys, for: name) else { return nil }
     let entry = CommitEntry(.reservation)
     entry.footprint.keys = keys.map { ($0, $0 == key ? .unchanged : .present) }
     return entry
@@ -218,7 +218,7 @@ final class ClosureWrite {
       // A failed nested command can only be undone by itself if nothing was written before it in the transaction. The
       // pending writes count as earlier writes, so such a closure must run again without them.
       needsOwnSavepoint = engine.hostTransactionFailure != nil
-      guard mayChain, call.line != nil else { return }
+      guard mayChain, call.contendedKey != nil else { return }
       let ownEffects = UnsafeRawBufferPointer(rebasing: engine.effects.pendingBytes.dropFirst(start + pendingByteCount))
       writes = failure == nil ? PendingWrites(effects: ownEffects, ids: ids?.uses ?? [], in: database) : PendingWrites()
     }
@@ -233,7 +233,7 @@ final class ClosureWrite {
     if failure == nil { entry.ids = usedIDs + (ids?.uses ?? []) }
     entry.isSingleCommit = dialect == .singleCommits
     entry.writes = writes
-    if let contendedKey: Bytes = call.line, writes?.values[contendedKey] != nil {
+    if let contendedKey: Bytes = call.contendedKey, writes?.values[contendedKey] != nil {
       hasCompeted = call.reruns > 0 || pending?.values[contendedKey] != nil
     } else {
       hasCompeted = false
@@ -245,7 +245,7 @@ final class ClosureWrite {
         // Queue for the key again, and rehearse the closure without pending writes next time.
         mayChain = false
         call.counts.earlyRuns += 1
-        return .line(call.line ?? "")
+        return .joinKeyQueue(call.contendedKey ?? "")
       }
     }
     call.chains = false

@@ -47,7 +47,7 @@ package struct CommandWrite {
       batch = try makeBatch()
       return .send(entry)
     default:
-      if case .at = call.leader.place, batch == nil { batch = try makeBatch() }
+      if case .at = call.leader.address, batch == nil { batch = try makeBatch() }
       // An asynchronous write is encoded even on the leader, because `CommitBatch.keepsLeases` reads the command's
       // name.
       if options.durability == .async, batch == nil { batch = try? makeBatch() }
@@ -65,7 +65,7 @@ package struct CommandWrite {
     guard !error.isOutcomeUnknown else { return false }
     if error.serverCode == NotLeading.indexing { return true }
     if error.mayPass, options.outwaitsRefusals { return true }
-    return call.leader.awaitsSuccessor(after: error, options)
+    return call.leader.awaitsSuccessor(after: error, options: options)
   }
 
   private var entry: CommitEntry {

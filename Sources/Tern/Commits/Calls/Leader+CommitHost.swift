@@ -50,7 +50,7 @@ extension Leader: CommitHost {
       if let site { node.closures.note(lockHoldTime, site) }
     }
     request = try node.closures.timed(&lockHoldTime) {
-      try body(CommitPump(driver, host.core, time: host.clock.wallMilliseconds()))
+      try body(CommitPump(driver, core: host.core, time: host.clock.wallMilliseconds()))
     }
     return request
   }

@@ -44,14 +44,14 @@ struct ContentionHints {
   mutating func note(_ call: CommitCall, hasCompeted: Bool, at site: CallSite, now: Int64) {
     guard hasCompeted || !hints.isEmpty else { return }
     let siteID = SiteID(site)
-    guard var hint: Hint = hints[siteID] ?? call.line.map({ Hint(key: $0) }) else { return }
+    guard var hint: Hint = hints[siteID] ?? call.contendedKey.map({ Hint(key: $0) }) else { return }
     let confirmsHint: Bool = call.chains && call.reads?.keys.contains(hint.key) == true
     guard confirmsHint, hints.count <= Self.callSitesMax else {
       hints[siteID] = nil
       return
     }
     hint.streak += 1
-    if hasCompeted, call.line == hint.key { hint.end = now + Self.lifetimeMilliseconds }
+    if hasCompeted, call.contendedKey == hint.key { hint.end = now + Self.lifetimeMilliseconds }
     hints[siteID] = hint
   }
 }
