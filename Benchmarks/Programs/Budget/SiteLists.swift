@@ -71,8 +71,11 @@ enum SiteLists {
     }
     let rows: [String] = page.map { article, details in
       let (author, favorites, isFavorite, isFollowed) = details
-      return
-        "\(page.total)|\(article.id)|\(Int(article.created.timeIntervalSince1970))|{\(article.tags.joined(separator: ","))}|\(article.title)|\(article.description)|\(author?.name ?? "")|\(author?.bio ?? "")|\(favorites)|\(isFavorite)|\(isFollowed)"
+      return """
+        \(page.total)|\(article.id)|\(Int(article.created.timeIntervalSince1970))|\
+        {\(article.tags.joined(separator: ","))}|\(article.title)|\(article.description)|\
+        \(author?.name ?? "")|\(author?.bio ?? "")|\(favorites)|\(isFavorite)|\(isFollowed)
+        """
     }
     return (rows, time)
   }

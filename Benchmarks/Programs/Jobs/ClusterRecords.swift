@@ -4,7 +4,8 @@ import TernServices
 
 /// The program's side of Benchmarks/Scripts/shards.py, which sends one order on each line and reads the answer.
 ///
-///     move COUNT    adds tickets on a node, mirrors them to the cluster, and switches; answers the seconds of both, and the pause in ms
+///     move COUNT    adds tickets on a node, mirrors them to the cluster, and switches;
+///                   answers the seconds of both, and the pause in ms
 ///     NAME COUNT    runs an operation so often; answers the median and the greatest time in microseconds
 struct ClusterRecords {
   private struct Ticket: Record {

@@ -6,7 +6,8 @@ import TernServices
 // Measures jobs and locks per second, in this process. Benchmarks/Scripts/jobs.py compares the jobs with a job queue on
 // redis-server.
 //
-//   tern-jobs [jobs] [waiting]      runs 100000 jobs by default, while `waiting` others stay in the queue (by default none)
+//   tern-jobs [jobs] [waiting]      runs 100000 jobs by default, while `waiting` others stay in the queue
+//                                   (by default none)
 //   tern-jobs --cluster host:port [commands] [tasks]      measures the client of a cluster instead
 //   tern-jobs --records host:port                         serves Benchmarks/Scripts/shards.py
 

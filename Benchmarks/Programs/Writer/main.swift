@@ -4,7 +4,8 @@ import Tern
 // A member of a quorum whose own tasks write through `node.leader`, for Benchmarks/Scripts/durable.py.
 //
 //   tern-writer REDIS_CONF
-//   < TASKS SECONDS VALUE_BYTES INSERTS      a line of standard input; INSERTS is 1 for records with new ids, and 0 for SET
+//   < TASKS SECONDS VALUE_BYTES INSERTS      a line of standard input;
+//                                            INSERTS is 1 for records with new ids, and 0 for SET
 //   > RATE P50 P99 0                         as load.c: writes a second, and microseconds
 
 struct Ticket: Record {

@@ -125,7 +125,7 @@ struct NumberSet: ~Copyable {
   }
 
   func contains(_ number: UInt32) -> Bool {
-    isBitmap ? words[Int(number &>> 5)] &>> number & 1 == 1 : place(number).pointee != 0
+    isBitmap ? words[Int(number &>> 5)] &>> number & 1 == 1 : slot(number).pointee != 0
   }
 
   /// Returns whether the number is new.
@@ -137,7 +137,7 @@ struct NumberSet: ~Copyable {
     return word &>> number & 1 == 0
   }
 
-  private func place(_ number: UInt32) -> UnsafeMutablePointer<UInt32> {
+  private func slot(_ number: UInt32) -> UnsafeMutablePointer<UInt32> {
     var i: Int = Int(
       truncatingIfNeeded: (UInt64(number) &* 0x9E37_79B9_7F4A_7C15) &>> UInt64(capacity.leadingZeroBitCount &+ 1))
     while words[i] != 0, words[i] != number &+ 1 { i = (i &+ 1) & (capacity &- 1) }
@@ -145,7 +145,7 @@ struct NumberSet: ~Copyable {
   }
 
   private mutating func insertInTable(_ number: UInt32) -> Bool {
-    let word: UnsafeMutablePointer<UInt32> = place(number)
+    let word: UnsafeMutablePointer<UInt32> = slot(number)
     guard word.pointee == 0 else { return false }
     word.pointee = number &+ 1
     count &+= 1
@@ -154,7 +154,7 @@ struct NumberSet: ~Copyable {
     capacity *= 4
     words = .allocate(capacity: capacity)
     words.initialize(repeating: 0, count: capacity)
-    for word in old where word != 0 { place(word &- 1).pointee = word }
+    for word in old where word != 0 { slot(word &- 1).pointee = word }
     old.deallocate()
     return true
   }

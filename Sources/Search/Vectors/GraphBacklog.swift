@@ -25,20 +25,20 @@ struct GraphBacklog: BitwiseCopyable {
   /// Nodes of the graph that no document has. Searches pass through them.
   private(set) var removals: Stack = Stack()
   /// The position of each node of `insertions`.
-  private(set) var places: PagedArray<UInt32> = PagedArray()
+  private(set) var insertionPositions: PagedArray<UInt32> = PagedArray()
 
   var count: Int { Int(insertions.count) + Int(removals.count) }
-  var byteCount: Int { insertions.nodes.byteCount + removals.nodes.byteCount + places.byteCount }
+  var byteCount: Int { insertions.nodes.byteCount + removals.nodes.byteCount + insertionPositions.byteCount }
 
   mutating func addInsertion(_ node: UInt32, _ heap: ValueHeap) {
-    places.set(node, to: insertions.count, heap)
+    insertionPositions.set(node, to: insertions.count, heap)
     insertions.push(node, heap)
   }
 
   mutating func cancelInsertion(_ node: UInt32, _ heap: ValueHeap) {
     guard let last: UInt32 = insertions.pop(), last != node else { return }
-    insertions.nodes.set(places[node], to: last, heap)
-    places.set(last, to: places[node], heap)
+    insertions.nodes.set(insertionPositions[node], to: last, heap)
+    insertionPositions.set(last, to: insertionPositions[node], heap)
   }
 
   mutating func addRemoval(_ node: UInt32, _ heap: ValueHeap) { removals.push(node, heap) }

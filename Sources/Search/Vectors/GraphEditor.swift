@@ -73,7 +73,7 @@ struct GraphEditor {
       for other in walk.search(level, from: start, width: repairWidth, graph, vectors) where other.id != node {
         if !targets.contains(other.id) { near.append(other.id) }
       }
-      // With the inner product, the nodes that take this one's place in results may have had no links from it or from
+      // With the inner product, the nodes that replace this node in results may have had no links from it or from
       // anywhere.
       let successors: Int = kernel.metric == VectorLayout.Metric.innerProduct.rawValue ? degree : 0
       bypass(node, level, targets: Array(near.prefix(targets.count + successors)), near: near)

@@ -132,7 +132,9 @@ package struct VectorIndex: BitwiseCopyable {
       case 7: isGone = graph.upperLists.discardWithBlocks(from: &done, steps: &steps, heap)
       case 8: isGone = graph.births.discard(from: &done, steps: &steps, heap)
       case 9..<12:
-        let array: PagedArray<UInt32> = [backlog.insertions.nodes, backlog.removals.nodes, backlog.places][part - 9]
+        let array: PagedArray<UInt32> = [
+          backlog.insertions.nodes, backlog.removals.nodes, backlog.insertionPositions,
+        ][part - 9]
         isGone = array.discard(from: &done, steps: &steps, heap)
       default: return true
       }

@@ -35,7 +35,8 @@ extension Engine {
     if looksInside { prefetchCollections(count) }
   }
 
-  /// Prefetches the blocks of collections, and in large ones the place of the first member that a command names.
+  /// Prefetches the blocks of collections, and in a large collection also the memory in which the command's first
+  /// member will be looked up.
   @inline(never)
   private func prefetchCollections(_ count: Int) {
     let members = round.members

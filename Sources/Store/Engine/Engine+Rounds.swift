@@ -14,8 +14,8 @@ final class Round {
     /// The key's bucket, until a command changes the table; nil without a key, or in an empty table.
     var bucket: Block?
 
-    /// After a command that did not take the fast path: the size of the session's replies. It takes the place of the
-    /// hash.
+    /// After a command that did not take the fast path: the size of the session's replies. It is stored in the
+    /// field `hash`.
     var replyEnd: Int? {
       get { Int(exactly: hash) }
       set { hash = newValue.map { UInt64(truncatingIfNeeded: $0) } ?? .max }
@@ -105,7 +105,7 @@ extension Engine {
       first[i].initialGates = session.pointee.gates
       first[i].replyStart = first[i].session.reply.count
       // Relative to the present output. Replies that are held for durability must not block the next command.
-      first[i].replyCountMax = first[i].replyStart &+ hot.pointee.turnReplyBytesMax
+      first[i].replyCountMax = first[i].replyStart &+ hot.pointee.timeSliceReplyBytesMax
     }
     var next = 0
     while next < inputs.count {

@@ -54,8 +54,8 @@ package final class Engine {
     var limits = EncodingLimits()
     /// A copy of the setting.
     var bulkBytesMax = 512 << 20
-    /// See `setTurnReplyBytesMax`.
-    var turnReplyBytesMax = Int.max / 2
+    /// The number of bytes by which a session's replies may grow in one time slice; see `setTimeSliceReplyBytesMax`.
+    var timeSliceReplyBytesMax = Int.max / 2
     /// Smaller requests and replies are not noted in COMMANDLOG.
     var largeBytesMin: Int = 1 << 20
     /// The bytes that the last execution has consumed.
@@ -296,10 +296,10 @@ package final class Engine {
     }
   }
 
-  /// Limits the growth of a session's replies in one turn. Its further requests wait for the next turn
-  /// (`Input.isFull`), so that short requests for long values do not fill the memory. For drivers that send between
-  /// turns.
-  package func setTurnReplyBytesMax(_ bytes: Int) { hot.pointee.turnReplyBytesMax = bytes }
+  /// Limits the growth of a session's replies in one time slice, which is one hold of the node's lock by the session.
+  /// The session's further requests wait for its next time slice (`Input.isFull`), so that short requests for long
+  /// values do not fill the memory. For drivers that send between time slices.
+  package func setTimeSliceReplyBytesMax(_ bytes: Int) { hot.pointee.timeSliceReplyBytesMax = bytes }
 
   package var limits: EncodingLimits { @inline(__always) get { hot.pointee.limits } }
   package func setNotifies(_ notifies: Bool) { hot.pointee.notifies = notifies }

@@ -8,7 +8,8 @@ internal import CTern
 /// var lua = try LuaInterpreter.make()
 /// let redis = try lua.makeTable()
 /// try lua.setField(redis, "call", try lua.makeFunction { lua, arguments throws(LuaError) in
-///   let key = try lua.string(arguments, 0)                  // bytes of argument 1; numbers are converted; else "bad argument #1 to 'call' …"
+///   // The bytes of argument 1. Numbers are converted, and other types raise "bad argument #1 to 'call' …".
+///   let key = try lua.string(arguments, 0)
 ///   guard key.count > 0 else { throw lua.fail("no key") }   // "user_script:3: no key"
 ///   return lua.give(arguments, try lua.makeString(key))     // how many results there are
 /// })
@@ -46,7 +47,8 @@ internal import CTern
 /// counted.
 ///
 /// ```
-/// text ─ Lexer ─ Compiler ─ CompiledFunction ─ Verifier ─ Loader ─▸ prototypes in the heap ─ Run ─▸ values in registers
+/// text ─ Lexer ─ Compiler ─ CompiledFunction ─ Verifier ─ Loader ─▸ prototypes in the heap
+/// prototypes in the heap ─ Run ─▸ values in registers
 /// ```
 ///
 /// Implementation notes: the state is one flat struct, so that the run loop finds each field at a fixed offset, without
@@ -83,7 +85,7 @@ package struct LuaInterpreter: ~Copyable {
   /// How many bytes may still be taken before garbage is worth collecting. Counted when a stretch is taken, not for
   /// each object.
   var allowance = 0
-  /// Free stretches, each with the place of the next one in its second word.
+  /// Free stretches, each with the offset of the next stretch in its second word.
   var holes = Holes()
   /// Those below the watermark: for what outlives runs.
   var tenuredHoles = Holes()

@@ -91,8 +91,8 @@ package struct ControlGroupMemory: Hashable, Sendable {
   package func advice(maxmemory: UInt64, systemBytes: Int = Machine.physicalBytes) -> String? {
     guard limit < systemBytes, maxmemory == 0 || maxmemory > limit else { return nil }
     let problem = maxmemory == 0 ? "maxmemory is not set" : "maxmemory is \(maxmemory >> 20)mb"
-    return "WARNING \(problem), but this container or service may use \(limit >> 20)mb of memory. "
-      + """
+    return """
+      WARNING \(problem), but this container or service may use \(limit >> 20)mb of memory. \
       The kernel ends a server that needs more. Set 'maxmemory \((limit >> 20) * 3 / 4)mb', for example, and a \
       maxmemory-policy.
       """

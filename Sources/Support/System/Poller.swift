@@ -1,6 +1,6 @@
 internal import CTernSystem
 
-/// The events that a descriptor is ready for, or watched for. The values are those of `CTernSystem`.
+/// The events that a descriptor is ready for, or monitored for. The values are those of `CTernSystem`.
 @usableFromInline
 package struct Readiness: OptionSet, Hashable, Sendable {
   @usableFromInline package let rawValue: UInt32
@@ -16,10 +16,11 @@ package struct ReadyDescriptor: Sendable {
 }
 
 /// Waits for descriptors. After an error or the end of a connection, a descriptor counts as ready for everything that
-/// it is watched for.
+/// it is monitored for.
 package protocol Poller: AnyObject {
-  /// Changes the events to watch for. An empty set stops watching. Returns 0 or the system's error.
-  func watch(_ descriptor: Int32, for readiness: Readiness, insteadOf former: Readiness) -> Int32
+  /// Changes the events for which `descriptor` is monitored. An empty set stops the monitoring. Returns 0 or the
+  /// system's error.
+  func setInterest(_ descriptor: Int32, for readiness: Readiness, insteadOf former: Readiness) -> Int32
 
   /// Waits until some descriptors are ready, or until the time has passed (-1: no limit). Returns the number of events
   /// in `ready`.
@@ -44,8 +45,8 @@ package final class KernelPoller: Poller {
 
   deinit { Descriptor.close(descriptor) }
 
-  package func watch(_ watched: Int32, for readiness: Readiness, insteadOf former: Readiness) -> Int32 {
-    -tern_poller_watch(descriptor, watched, readiness.rawValue, former.rawValue)
+  package func setInterest(_ monitored: Int32, for readiness: Readiness, insteadOf former: Readiness) -> Int32 {
+    -tern_poller_watch(descriptor, monitored, readiness.rawValue, former.rawValue)
   }
 
   package func wait(milliseconds: Int32, _ ready: UnsafeMutableBufferPointer<ReadyDescriptor>) -> Int {
@@ -57,42 +58,42 @@ package final class KernelPoller: Poller {
 
 /// poll(2), which every system has. The time of a pass grows with the number of connections.
 package final class PollPoller: Poller {
-  private var watched: [tern_watch] = []
-  private var places: [Int32: Int] = [:]
+  private var entries: [tern_watch] = []
+  private var entryIndexes: [Int32: Int] = [:]
   /// Where the next search begins, so that later descriptors are served, too, if more are ready than fit into a result.
   private var first: Int = 0
 
   package init() {}
 
-  package func watch(_ descriptor: Int32, for readiness: Readiness, insteadOf former: Readiness) -> Int32 {
+  package func setInterest(_ descriptor: Int32, for readiness: Readiness, insteadOf former: Readiness) -> Int32 {
     let entry: tern_watch = tern_watch(
       descriptor: descriptor, wanted: Int16(truncatingIfNeeded: readiness.rawValue), found: 0)
-    switch (places[descriptor], readiness.isEmpty) {
+    switch (entryIndexes[descriptor], readiness.isEmpty) {
     case (nil, true): break
     case (nil, false):
-      places[descriptor] = watched.count
-      watched.append(entry)
-    case (let place?, false): watched[place] = entry
-    case (let place?, true):
-      watched.swapAt(place, watched.count - 1)
-      places[watched[place].descriptor] = place
-      places[watched.removeLast().descriptor] = nil
+      entryIndexes[descriptor] = entries.count
+      entries.append(entry)
+    case (let index?, false): entries[index] = entry
+    case (let index?, true):
+      entries.swapAt(index, entries.count - 1)
+      entryIndexes[entries[index].descriptor] = index
+      entryIndexes[entries.removeLast().descriptor] = nil
     }
     return 0
   }
 
   package func wait(milliseconds: Int32, _ ready: UnsafeMutableBufferPointer<ReadyDescriptor>) -> Int {
-    guard tern_poll(&watched, watched.count, milliseconds) > 0 else { return 0 }
+    guard tern_poll(&entries, entries.count, milliseconds) > 0 else { return 0 }
     var count: Int = 0
-    for step in watched.indices {
-      let place: Int = (first + step) % watched.count
-      guard watched[place].found != 0 else { continue }
+    for step in entries.indices {
+      let index: Int = (first + step) % entries.count
+      guard entries[index].found != 0 else { continue }
       if count == ready.count {
-        first = place
+        first = index
         break
       }
-      let readiness: Readiness = Readiness(rawValue: UInt32(truncatingIfNeeded: watched[place].found))
-      ready[count] = ReadyDescriptor(descriptor: watched[place].descriptor, readiness: readiness)
+      let readiness: Readiness = Readiness(rawValue: UInt32(truncatingIfNeeded: entries[index].found))
+      ready[count] = ReadyDescriptor(descriptor: entries[index].descriptor, readiness: readiness)
       count += 1
     }
     return count
@@ -101,22 +102,22 @@ package final class PollPoller: Poller {
 
 /// A list of descriptors that are checked for input without waiting.
 package struct InputCheck {
-  private var watched: [tern_watch] = []
+  private var entries: [tern_watch] = []
 
   package init(_ descriptors: [Int32] = []) { descriptors.forEach { append($0) } }
 
-  package var indices: Range<Int> { watched.indices }
+  package var indices: Range<Int> { entries.indices }
 
   package mutating func append(_ descriptor: Int32) {
-    watched.append(tern_watch(descriptor: descriptor, wanted: Int16(TERN_READING), found: 0))
+    entries.append(tern_watch(descriptor: descriptor, wanted: Int16(TERN_READING), found: 0))
   }
 
-  package mutating func check() { _ = tern_poll(&watched, watched.count, 0) }
+  package mutating func check() { _ = tern_poll(&entries, entries.count, 0) }
 
   /// As of the last `check`.
-  package func isReady(_ index: Int) -> Bool { watched[index].found != 0 }
+  package func isReady(_ index: Int) -> Bool { entries[index].found != 0 }
 
   /// The system skips negative descriptors.
-  package mutating func ignore(_ index: Int) { watched[index] = tern_watch(descriptor: -1, wanted: 0, found: 0) }
-  package func isIgnored(_ index: Int) -> Bool { watched[index].descriptor < 0 }
+  package mutating func ignore(_ index: Int) { entries[index] = tern_watch(descriptor: -1, wanted: 0, found: 0) }
+  package func isIgnored(_ index: Int) -> Bool { entries[index].descriptor < 0 }
 }

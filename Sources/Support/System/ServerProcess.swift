@@ -33,7 +33,7 @@ package enum CrashReport {
   package static func install(_ logPath: String) { tern_crash_report_install(logPath) }
 
   /// SIGALRM and the watchdog write the calling thread's stack from now on.
-  package static func watchThisThread() { tern_crash_report_watch_thread() }
+  package static func monitorThisThread() { tern_crash_report_watch_thread() }
 
   /// Used on the event loop.
   nonisolated(unsafe) private static var isTimed: Bool = false

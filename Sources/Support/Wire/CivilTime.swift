@@ -44,7 +44,10 @@ package struct CivilTime: Hashable, Sendable {
 
   /// The format of RFC 3339, for a time in UTC: `2026-11-22T18:49:29.123Z`.
   package var utcText: String {
-    "\(Self.padded(year, 4))-\(Self.padded(month, 2))-\(Self.padded(day, 2))T\(clock).\(Self.padded(millisecondOfDay % 1000, 3))Z"
+    """
+    \(Self.padded(year, 4))-\(Self.padded(month, 2))-\(Self.padded(day, 2))\
+    T\(clock).\(Self.padded(millisecondOfDay % 1000, 3))Z
+    """
   }
 
   /// The format of C's `ctime`: `Sun Nov 22 18:49:29 2026`.

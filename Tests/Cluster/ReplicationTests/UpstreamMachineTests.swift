@@ -315,7 +315,7 @@ import Testing
 
   @Test
   func
-    `each acknowledgement contains the position on disk, and another one is sent when it reaches the requested position`()
+    `each acknowledgement has the position on disk, and another is sent when that reaches the requested one`()
   {
     var machine = asking(resume: .init(replid: id("a"), offset: 50))
     _ = machine.receive("+CONTINUE\r\n" + "*1\r\n$4\r\nPING\r\n", now: 0)

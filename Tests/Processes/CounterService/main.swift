@@ -10,10 +10,12 @@ import Tern
 //
 // Or with the same settings on every machine, as in Samples/Kubernetes:
 //
-//   HTTP_HOST=0.0.0.0 TERN_PORT=6379 TERN_DIRECTORY=/data TERN_PASSWORD=secret TERN_CLUSTER_JOIN=counter-peers CounterService
+//   HTTP_HOST=0.0.0.0 TERN_PORT=6379 TERN_DIRECTORY=/data TERN_PASSWORD=secret \
+//     TERN_CLUSTER_JOIN=counter-peers CounterService
 //
 //   POST /counters/<name>     adds one, and returns the sum and a token
-//   GET  /counters/<name>     the sum on this instance; ?read=leader: the newest; ?after=<token>: at least the state of that token
+//   GET  /counters/<name>     the sum on this instance; ?read=leader: the newest;
+//                             ?after=<token>: at least the state of that token
 //   GET  /health              200 when this instance can serve requests
 //   GET  /ready               200 when it has caught up, or waits for the other instances to start
 //   GET  /ready?strict        200 when a deploy may stop another instance and discard its directory

@@ -45,7 +45,7 @@ struct ClusterPairing: Sendable, CustomTestStringConvertible {
 
   @Test(arguments: ClusterPairing.tested)
   func
-    `a killed master is replaced and returns as a replica, all three are equal, and the next run continues from the files`(
+    `a killed master is replaced and returns as a replica, all three agree, and the next run resumes from the files`(
       pairing: ClusterPairing
     ) async throws
   {

@@ -81,7 +81,7 @@ import Testing
 
   @Test
   func
-    `with back-pressure, writers wait for a slow replica instead of losing it, but only for a limited time for a stuck one`()
+    `with back-pressure, writers wait for a slow replica instead of losing it, but not forever for a stuck one`()
     async throws
   {
     let primary = try await ServerProcess.start(

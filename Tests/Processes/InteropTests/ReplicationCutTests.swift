@@ -107,7 +107,7 @@ import Testing
 
   @Test(arguments: ReplicationPair.withTern)
   func
-    `without the primary's password, the log reports it, the replica keeps serving, and the right password repairs the link`(
+    `a replica without the primary's password logs it and keeps serving, and the right password repairs the link`(
       pair: ReplicationPair
     ) async throws
   {

@@ -101,7 +101,7 @@ import Testing
 
   @Test
   func
-    `garbage in the stream, a bulk of 4 GB, a compressed stream that breaks: the link is given up, the data stay whole`()
+    `garbage in the stream, a bulk of 4 GB, a broken compressed stream: the link is given up, the data stay whole`()
     async throws
   {
     let rdb = try await Self.file()

@@ -151,7 +151,7 @@ import Testing
 
   @Test(arguments: ReplicationPair.withTern)
   func
-    `FAILOVER with FORCE accepts a replica that is behind, with ABORT the primary stays, without TO any replica takes over`(
+    `FAILOVER with FORCE accepts a lagging replica, with ABORT the primary stays, without TO any replica takes over`(
       pair: ReplicationPair
     ) async throws
   {

@@ -180,7 +180,8 @@ private let days: Duration = .seconds(3 * 86_400)
     let batch = try ForwardedBatch(
       Bump(), once: OnceRecord("a", lifetime: .seconds(3600), words: []), scene.cluster.commands)
     let result = try await scene.loseAnswer {
-      try await $0.leader().commit(CommandWrite(batch, options: $0.leader().commitOptions)).replies.first?.get().integer ?? 0
+      try await $0.leader().commit(CommandWrite(batch, options: $0.leader().commitOptions))
+        .replies.first?.get().integer ?? 0
     } fault: {
       try scene.moveClocks(by: step)
     }

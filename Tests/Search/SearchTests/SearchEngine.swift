@@ -48,7 +48,8 @@ final class SearchEngine {
   /// The keys that a query finds in the index `i`, sorted.
   func find(_ query: String, _ options: String = "") -> String {
     let reply: RESPValue = send(
-      (["FT.SEARCH", "i", query] + "NOCONTENT LIMIT 0 99999 DIALECT 2 \(options)".split(separator: " ").map(String.init))
+      (["FT.SEARCH", "i", query]
+        + "NOCONTENT LIMIT 0 99999 DIALECT 2 \(options)".split(separator: " ").map(String.init))
         .map {
           Array($0.utf8)
         })

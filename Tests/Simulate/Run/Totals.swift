@@ -45,8 +45,8 @@ struct Totals {
     let seconds = Double(elapsed.components.seconds) + Double(elapsed.components.attoseconds) / 1e18
     let rate = (Double(seeds) / max(seconds, 0.001) * 10).rounded() / 10
     let hours = (Double(virtualMilliseconds) / 36_000).rounded() / 100
-    return "\(seeds) seeds in \(Int(seconds)) s (\(rate)/s), \(hours) virtual hours, \(operations) operations, "
-      + """
+    return """
+      \(seeds) seeds in \(Int(seconds)) s (\(rate)/s), \(hours) virtual hours, \(operations) operations, \
       \(acknowledgedWrites) acknowledged writes, \(unknown) unknown outcomes, \(leaderships) leaderships, \
       \(disasters) disasters
       """

@@ -8,8 +8,8 @@ import TernSimulation
 //   tern-simulate [--seeds COUNT] [--from SEED] [--minutes COUNT] [--plant NAME] [--all]    many seeds
 //   tern-simulate --seed SEED [--plant NAME]                                                one, with its transcript
 //
-//   tern-simulate --replication [--seeds COUNT] [--from SEED] [--minutes COUNT]             replication without a quorum
-//   tern-simulate --mirror, with the same options or --seed                                 a mirror to a modelled Redis Cluster
+//   tern-simulate --replication [--seeds COUNT] [--from SEED] [--minutes COUNT]    replication without a quorum
+//   tern-simulate --mirror, with the same options or --seed                        a mirror to a modelled Redis Cluster
 //
 // --membership runs clusters with discovery, whose instances come and go. The plants of those imply it. --operations
 // runs deploys, long commands, slow links, crashes and the doctor's verdicts on such clusters. Their plants imply it,

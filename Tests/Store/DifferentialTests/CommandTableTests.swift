@@ -67,10 +67,10 @@ struct CommandTableTests {
     let unlisted = differences.filter {
       !rows.contains(Row(command: $0.command, field: $0.field)) && !rows.contains(Row(command: "*", field: $0.field))
     }
-    #expect(
-      unlisted.isEmpty,
-      "\(unlisted.map { "\($0.command), \($0.field): redis-server \($0.theirs.prefix(400)); ours \($0.ours.prefix(400))" }.joined(separator: "\n"))"
-    )
+    let report: [String] = unlisted.map {
+      "\($0.command), \($0.field): redis-server \($0.theirs.prefix(400)); ours \($0.ours.prefix(400))"
+    }
+    #expect(unlisted.isEmpty, "\(report.joined(separator: "\n"))")
     let stale = rows.filter { row in
       !differences.contains { ($0.command == row.command || row.command == "*") && $0.field == row.field }
     }

@@ -156,7 +156,7 @@ import Testing
 
   @Test
   func
-    `a waiting reader with CLAIM gets new entries at once, and those of others when they have been idle for long enough`()
+    `a waiting reader with CLAIM gets new entries at once, and those of others once they are idle for long enough`()
   {
     let test = stream(1, given: (g: 1, h: 0))
     let waiting = [test.open(), test.open()]

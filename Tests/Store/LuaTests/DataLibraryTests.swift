@@ -106,7 +106,10 @@ struct DataLibraryTests {
         show(hex(cmsgpack.pack(127, 128, 256, 65536, 2^32, -1, -33, -129, -32769, -2^31 - 1, 0.5, 0.1, true, nil, \
         'a')))
         """,
-        "7fcc80cd0100ce00010000cf0000000100000000ffd0dfd1ff7fd2ffff7fffd3ffffffff7fffffffca3f000000cb3fb999999999999ac3c0a161"
+        """
+        7fcc80cd0100ce00010000cf0000000100000000ffd0dfd1ff7fd2ffff7fffd3ffffffff7fffffff\
+        ca3f000000cb3fb999999999999ac3c0a161
+        """
       ),
       (
         """

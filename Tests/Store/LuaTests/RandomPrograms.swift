@@ -138,12 +138,14 @@ struct RandomPrograms {
     case 19:
       return
         """
-        ('\(pick(["key=value", "a1b22c333", "[x](y)", "  pad  "]))'):\(pick(["find", "match", "gsub"]))('\(pattern())', \
-        \(expression()))
+        ('\(pick(["key=value", "a1b22c333", "[x](y)", "  pad  "]))'):\(pick(["find", "match", "gsub"]))\
+        ('\(pattern())', \(expression()))
         """
     case 20:
-      return
-        "('%\(pick(["d", "5d", "-5d|", "05.1f", "x", "s", "10s", "-4s|", ".2s", "q", "g", "e", "c", "i", "+d"]))'):format(\(expression()))"
+      return """
+        ('%\(pick(["d", "5d", "-5d|", "05.1f", "x", "s", "10s", "-4s|", ".2s", "q", "g", "e", "c", "i", "+d"]))')\
+        :format(\(expression()))
+        """
     case 21:
       return pick([
         "o", "object()", "(o + 1)", "o(2)", "o.none", "(o .. 'x')", "(-o)", "(o < object())", "(o == object())",

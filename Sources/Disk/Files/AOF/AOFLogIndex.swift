@@ -1,13 +1,13 @@
 import Synchronization
 
-/// Maps each byte of the log to its place in the increments of the append-only file, so that replicas whose offset has
-/// left memory can be served from there.
+/// Maps each byte of the log to its position in the increments of the append-only file, so that replicas whose offset
+/// has left memory can be served from there.
 ///
 /// An increment contains the log's bytes in order, and between commands bytes that are not part of the log: the initial
-/// SELECT, and `#TS:` and `#TERN:` lines. So the index is a list of runs (log offset, place in the file, length). A run
-/// of blocks is verified as a whole when it is read, so that damage does not reach a replica. Increments that a rewrite
-/// supersedes disappear from the directory, but stay open and readable while a replica reads them, and beyond that up
-/// to `retainedBytesMax`.
+/// SELECT, and `#TS:` and `#TERN:` lines. So the index is a list of runs (log offset, offset in the file, length). A
+/// run of blocks is verified as a whole when it is read, so that damage does not reach a replica. Increments that a
+/// rewrite supersedes disappear from the directory, but stay open and readable while a replica reads them, and beyond
+/// that up to `retainedBytesMax`.
 ///
 /// The thread that writes the log updates it, and any thread may read. The files are never accessed under the node's
 /// lock.

@@ -59,9 +59,12 @@ package final class AOFRewrite: Sendable {
 
 /// The steps of a rewrite, and what is on disk if it ends at each of them:
 ///
-///     beginRewrite   sync the old increment; create the new one; list it in the manifest     old base + old increments (+ an empty one)
-///     (writing)      appends go to the new increment, the base to a temporary file           the same + what was appended
-///     finishRewrite  rename the base; manifest: new base, new increment, the rest history    new base + new increment
+///     beginRewrite   sync the old increment; create the new one;     old base + old increments (+ an empty one)
+///                    list it in the manifest
+///     (writing)      appends go to the new increment,                the same + what was appended
+///                    the base to a temporary file
+///     finishRewrite  rename the base; manifest: new base,            new base + new increment
+///                    new increment, the rest history;
 ///                    remove the history
 ///
 /// If there is nothing to continue from (no files, or files in doubt after a failed fsync), the new increment is not

@@ -51,7 +51,7 @@ extension AOFStore {
     return true
   }
 
-  /// The place of a log offset in an increment.
+  /// The position in an increment's file that corresponds to a log offset.
   private struct LogEnd {
     /// The end of the last whole block before it, and the checksum of that block.
     var blocksEnd: Int

@@ -206,15 +206,15 @@ extension AOFStore {
       filling = Filling(file: old.file, byteCount: max(old.byteCount, end + filler.count), usualBlockBytes: usual)
     }
     let file: any OpenFile = filling?.file ?? tail.file
-    func place(_ offset: Int) -> Int? { filling == nil ? nil : offset }
+    func writeOffset(_ offset: Int) -> Int? { filling == nil ? nil : offset }
     if isShort {
       first.append(contentsOf: bytes)
       first.append(contentsOf: filler)
     }
-    try file.writeAll(first, at: place(tail.byteCount))
+    try file.writeAll(first, at: writeOffset(tail.byteCount))
     if !isShort {
-      try file.writeAll(bytes, at: place(end - bytes.count))
-      try file.writeAll(filler, at: place(end))
+      try file.writeAll(bytes, at: writeOffset(end - bytes.count))
+      try file.writeAll(filler, at: writeOffset(end))
     }
     self.tail?.filling = filling
     return count

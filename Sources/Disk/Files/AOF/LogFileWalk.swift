@@ -81,7 +81,8 @@ package struct LogFileWalk {
     end = limit > byteCount ? .torn(at: start, isCounted: block.isCounted) : .damaged(at: start)
   }
 
-  /// Ends the walk before a block, or the place of one, that is not completely written over the filler.
+  /// Ends the walk before `block`, the byte range of an actual or expected block, if the filler there has not been
+  /// completely overwritten.
   private mutating func endsAtFiller(in block: Range<Int>) throws(FileSystemError) -> Bool {
     guard isLast, intactByteCount == block.lowerBound else { return false }
     var firstFiller: Int?

@@ -85,21 +85,21 @@ package final class LinkCompressor: @unchecked Sendable {
   }
 
   /// Copies `piece` to the end of the buffer, and moves the dictionary to the front if there is no room.
-  private func place(_ piece: UnsafeRawBufferPointer) -> UnsafeMutableRawPointer {
+  private func copyIntoBuffer(_ piece: UnsafeRawBufferPointer) -> UnsafeMutableRawPointer {
     if end + piece.count > Self.bufferBytes {
       let kept = min(end, Self.dictionaryBytes)
       buffer.copyMemory(from: buffer + (end - kept), byteCount: kept)
       end = kept
       isStale = true
     }
-    let place = buffer + end
-    if let base = piece.baseAddress { place.copyMemory(from: base, byteCount: piece.count) }
+    let destination = buffer + end
+    if let base = piece.baseAddress { destination.copyMemory(from: base, byteCount: piece.count) }
     end += piece.count
-    return place
+    return destination
   }
 
   private func compressBlock(_ piece: UnsafeRawBufferPointer, into output: inout [UInt8]) {
-    let source = place(piece)
+    let source = copyIntoBuffer(piece)
     if isStale {
       let begin = source - buffer
       let count = min(begin, Self.dictionaryBytes)
@@ -128,7 +128,7 @@ package final class LinkCompressor: @unchecked Sendable {
   }
 
   private func store(_ piece: UnsafeRawBufferPointer, into output: inout [UInt8]) {
-    _ = place(piece)
+    _ = copyIntoBuffer(piece)
     isStale = true
     appendStored(piece, into: &output)
   }

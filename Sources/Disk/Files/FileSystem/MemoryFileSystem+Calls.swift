@@ -3,15 +3,15 @@ import Synchronization
 extension MemoryFileSystem {
   package func open(_ path: String, for access: FileAccess) throws(FileSystemError) -> any OpenFile {
     try call { disk throws(FileSystemError) in
-      let place = try disk.place(path, .open)
+      let directoryEntry = try disk.directoryEntry(path, .open)
       let node: Node
-      if let existing = place.directory.entries[place.name] {
+      if let existing = directoryEntry.directory.entries[directoryEntry.name] {
         if existing.isDirectory { throw MemoryFileSystem.error(.open, path, 21) }
         node = existing
       } else {
         if access == .read { throw MemoryFileSystem.error(.open, path, 2) }
         node = Node(isDirectory: false)
-        place.directory.entries[place.name] = node
+        directoryEntry.directory.entries[directoryEntry.name] = node
       }
       if access == .replace { node.truncate(to: 0) }
       return MemoryFile(path: path, access: access, node: node, fileSystem: self, epoch: disk.epoch)
@@ -35,19 +35,19 @@ extension MemoryFileSystem {
   package func createDirectory(_ path: String) throws(FileSystemError) {
     try call { disk throws(FileSystemError) in
       if MemoryFileSystem.components(path).isEmpty { return }
-      let place = try disk.place(path, .createDirectory)
-      if let existing = place.directory.entries[place.name] {
+      let directoryEntry = try disk.directoryEntry(path, .createDirectory)
+      if let existing = directoryEntry.directory.entries[directoryEntry.name] {
         if !existing.isDirectory { throw MemoryFileSystem.error(.createDirectory, path, 17) }
         return
       }
-      place.directory.entries[place.name] = Node(isDirectory: true)
+      directoryEntry.directory.entries[directoryEntry.name] = Node(isDirectory: true)
     }
   }
 
   package func rename(_ path: String, to target: String) throws(FileSystemError) {
     try call { disk throws(FileSystemError) in
-      let from = try disk.place(path, .rename)
-      let to = try disk.place(target, .rename)
+      let from = try disk.directoryEntry(path, .rename)
+      let to = try disk.directoryEntry(target, .rename)
       guard let node = from.directory.entries[from.name] else { throw MemoryFileSystem.error(.rename, path, 2) }
       if let existing = to.directory.entries[to.name], existing.isDirectory {
         throw MemoryFileSystem.error(.rename, target, 21)
@@ -59,10 +59,12 @@ extension MemoryFileSystem {
 
   package func remove(_ path: String) throws(FileSystemError) {
     try call { disk throws(FileSystemError) in
-      let place = try disk.place(path, .remove)
-      guard let node = place.directory.entries[place.name] else { throw MemoryFileSystem.error(.remove, path, 2) }
+      let directoryEntry = try disk.directoryEntry(path, .remove)
+      guard let node = directoryEntry.directory.entries[directoryEntry.name] else {
+        throw MemoryFileSystem.error(.remove, path, 2)
+      }
       if !node.entries.isEmpty { throw MemoryFileSystem.error(.remove, path, 39) }
-      place.directory.entries[place.name] = nil
+      directoryEntry.directory.entries[directoryEntry.name] = nil
     }
   }
 
@@ -76,11 +78,11 @@ extension MemoryFileSystem {
 
   package func lock(_ path: String, owner: String) throws(FileSystemError) -> (any FileLock)? {
     try call { disk throws(FileSystemError) in
-      let place = try disk.place(path, .lock)
+      let directoryEntry = try disk.directoryEntry(path, .lock)
       let key = MemoryFileSystem.components(path).joined(separator: "/")
       guard disk.locks.insert(key).inserted else { return nil }
-      let node = place.directory.entries[place.name] ?? Node(isDirectory: false)
-      place.directory.entries[place.name] = node
+      let node = directoryEntry.directory.entries[directoryEntry.name] ?? Node(isDirectory: false)
+      directoryEntry.directory.entries[directoryEntry.name] = node
       node.truncate(to: 0)
       Array(owner.utf8).withUnsafeBytes { node.write($0, at: 0) }
       return MemoryLock(key: key, epoch: disk.epoch, fileSystem: self)

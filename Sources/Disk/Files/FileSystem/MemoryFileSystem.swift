@@ -220,7 +220,7 @@ extension MemoryFileSystem.Disk {
   }
 
   /// The directory that holds `path`, and the name in it.
-  func place(
+  func directoryEntry(
     _ path: String, _ operation: FileSystemError.Operation
   ) throws(FileSystemError) -> (directory: MemoryFileSystem.Node, name: String) {
     let components = MemoryFileSystem.components(path)

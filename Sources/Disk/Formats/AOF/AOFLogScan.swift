@@ -33,12 +33,12 @@ package struct AOFLogScan: Sendable {
 
   /// The offsets that `mark` has returned, as far as they belong to the log that the files end with.
   package private(set) var marks: [Int64] = []
-  /// The places that are still to be marked.
+  /// The byte positions, counted over all files, that are still to be marked.
   private var markPositions: [Int]
-  /// The place of the current file among all files.
+  /// The range of byte positions that the current file covers, counted over all files.
   private var span: Range<Int> = 0..<0
 
-  /// - Parameter markPositions: places for `mark`, counted over all files, in ascending order
+  /// - Parameter markPositions: byte positions for `mark`, counted over all files, in ascending order
   package init(markPositions: [Int] = []) { self.markPositions = markPositions }
 
   /// `name` is the replication id, with `:` and the history epoch if there is one.

@@ -4,7 +4,7 @@ import TernEngine
 /// between them, and an RDB in front when the file begins with one.
 ///
 /// A transaction comes out whole, when its EXEC has been read: half of one must never be applied. `validByteCount` is
-/// where the last complete command (outside a transaction) ended, the place to cut a truncated file.
+/// where the last complete command (outside a transaction) ended, which is where a truncated file must be cut.
 package struct AOFParser: Sendable {
   /// Everything that a server has written can be read again, whatever `proto-max-bulk-len` is now. These are the limits
   /// of a server's memory. A count or a length alone allocates nothing.

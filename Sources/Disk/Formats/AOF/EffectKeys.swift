@@ -3,15 +3,15 @@ package import TernEngine
 /// The keys of a logged command.
 package enum EffectKeys {
   /// The index of a key's argument, and the key's database.
-  package struct Place {
+  package struct KeyPosition {
     package var index: Int
     package var database: Int
   }
 
   package struct Found {
     /// In the order of the arguments.
-    package var changed: [Place] = []
-    package var all: [Place] = []
+    package var changed: [KeyPosition] = []
+    package var all: [KeyPosition] = []
     /// The command changes whole databases.
     package var isWhole = false
   }
@@ -27,16 +27,16 @@ package enum EffectKeys {
       guard let first = views.baseAddress else { return }
       var seen: Set<Int> = []
       for reference in KeyReference.find(spec, first, views.count) where seen.insert(reference.index).inserted {
-        found.all.append(Place(index: reference.index, database: database))
+        found.all.append(KeyPosition(index: reference.index, database: database))
         if !reference.flags.contains(.readOnly) {
-          found.changed.append(Place(index: reference.index, database: database))
+          found.changed.append(KeyPosition(index: reference.index, database: database))
         }
       }
     }
     guard let other = otherDatabase(upper, words) else { return found }
     if upper == "MOVE" {
       // The key leaves one database and appears in the other.
-      found.changed += found.changed.map { Place(index: $0.index, database: other) }
+      found.changed += found.changed.map { KeyPosition(index: $0.index, database: other) }
     } else {
       for i in found.changed.indices { found.changed[i].database = other }
     }

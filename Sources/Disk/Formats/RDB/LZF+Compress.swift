@@ -106,8 +106,8 @@ package struct LZFCompressor: Sendable {
     return (length, position &- candidate)
   }
 
-  /// The places inside a match are candidates too; two of them find nearly all that all of them would. Returns where
-  /// the match ends.
+  /// Adds the first two positions inside a match to the hash table. Indexing every position would find few additional
+  /// matches. Returns where the match ends.
   @inline(__always)
   static func index(
     _ input: UnsafeRawBufferPointer, behind position: Int, _ length: Int, _ first: UInt32, _ shift: UInt32,
@@ -124,7 +124,7 @@ package struct LZFCompressor: Sendable {
     return position &+ length
   }
 
-  /// The table's entry for a position, and its place.
+  /// Returns the hash table's entry for an input position, and the slot in which the entry belongs.
   @inline(__always)
   private static func entry(_ bytes: UnsafeRawPointer, _ position: Int, _ first: UInt32, _ shift: UInt32) -> (
     slot: Int, entry: UInt64

@@ -1,7 +1,7 @@
 package import TernEngine
 
 /// Part of an RDB, on its way to another thread. Keys of simple forms are in `keys`, decoded as far as that is possible
-/// without the keyspace. Everything else is an event, which remembers its place among the keys.
+/// without the keyspace. Everything else is an event, which remembers its position among the keys.
 package final class RDBBatch: @unchecked Sendable {
   package let keys: LoadBatch
   private var others: [RDBEvent] = []
@@ -27,7 +27,7 @@ package final class RDBBatch: @unchecked Sendable {
     otherBytes += event.approximateBytes
   }
 
-  /// The event at a place in the order of the file; nil: a key in `keys`.
+  /// Returns the event at `index`, counted in the order of the file, or nil if that item is a key in `keys`.
   package func event(at index: Int) -> RDBEvent? {
     guard let number = keys.other(at: index), others.indices.contains(number) else { return nil }
     return others[number]

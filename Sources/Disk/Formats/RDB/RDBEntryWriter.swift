@@ -120,7 +120,7 @@ package struct RDBEntryWriter {
       if items.isEmpty { writer.string(text) } else { items.append(.text(text)) }
       return
     }
-    // The length of a long one is written when its turn comes.
+    // The length of a long string is written later, when the writer reaches this item.
     items.append(.text(text))
   }
 

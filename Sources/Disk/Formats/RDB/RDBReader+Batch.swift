@@ -39,9 +39,9 @@ extension RDBReader {
           if try RDBReader.prefix(first, &input, &header) {
             if headerOffset == nil { headerOffset = offset }
           } else {
-            let place = LoadBatch.Place(
+            let metadata = LoadBatch.KeyMetadata(
               database: database, expiry: header.expireAt, access: header.access, offset: headerOffset ?? offset)
-            guard try RDBReader.key(first, &input, batch, place) else {
+            guard try RDBReader.key(first, &input, batch, metadata) else {
               batch.rollBack(to: mark)
               break
             }
@@ -80,7 +80,7 @@ extension RDBReader {
   /// Returns false if the value must be read in the general way.
   @inline(__always)
   private static func key(
-    _ first: UInt8, _ input: inout RDBInput, _ batch: LoadBatch, _ place: LoadBatch.Place
+    _ first: UInt8, _ input: inout RDBInput, _ batch: LoadBatch, _ metadata: LoadBatch.KeyMetadata
   ) throws(RDBStop) -> Bool {
     guard first <= RDBType.setListpack.rawValue, let type = RDBType(rawValue: first) else { return false }
     let start = batch.byteCount
@@ -110,7 +110,7 @@ extension RDBReader {
       form = packed
     default: return false
     }
-    batch.add(form, from: start, nameCount: nameCount, place)
+    batch.add(form, from: start, nameCount: nameCount, metadata)
     return true
   }
 

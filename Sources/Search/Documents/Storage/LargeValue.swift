@@ -97,7 +97,8 @@ struct LargeValue: @unchecked Sendable {
 
 /// Freeing and copying treat a `LargeValue` and its nodes alike.
 extension LargeValue: HeapValue {
-  /// Visits each place in a block that has the address of another block. The places are not aligned.
+  /// Calls `body` with a pointer to each field of `block` that holds the address of another block. The fields are not
+  /// aligned.
   private static func forEachLink(in block: ValueBlock, _ body: (UnsafeMutableRawPointer) -> Void) {
     let node: ItemNode = ItemNode(block: block)
     guard node.header.pointee.level != .max else {

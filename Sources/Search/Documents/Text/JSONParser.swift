@@ -163,7 +163,7 @@ struct JSONParser: ~Copyable {
     return false
   }
 
-  /// A repeated name keeps its first place and gets its last value.
+  /// A repeated name keeps its first position and gets its last value.
   @inline(never)
   private mutating func removeRepeatedNames(from first: Int) {
     var names: [JSONView] = []

@@ -40,7 +40,7 @@ struct Highlighter: Sendable {
         options.fields?.contains(reader.index.definition.fields[field].name) != false
       else { return nil }
       var (marked, copied): ([UInt8], Int) = ([], 0)
-      for range in places(in: text) {
+      for range in matchRanges(in: text) {
         // Ideographs that follow each other share their tags.
         if copied > 0, copied == range.lowerBound {
           marked.removeLast(options.tags.close.count)
@@ -53,8 +53,8 @@ struct Highlighter: Sendable {
       return .text(marked + text[copied...])
     }
 
-    private func places(in text: [UInt8]) -> [Range<Int>] {
-      var places: [Range<Int>] = []
+    private func matchRanges(in text: [UInt8]) -> [Range<Int>] {
+      var matchRanges: [Range<Int>] = []
       var last: (word: [UInt8], range: Range<Int>)?
       var tokenizer: Tokenizer = Tokenizer()
       text.withUnsafeBytes { bytes in
@@ -65,14 +65,14 @@ struct Highlighter: Sendable {
             return
           }
           if let last, runs.contains([last.word, word]) {
-            places += places.last == last.range ? [range] : [last.range, range]
+            matchRanges += matchRanges.last == last.range ? [range] : [last.range, range]
           } else if !Ideographs.isLetter(found) || runs.contains([word]) {
-            places.append(range)
+            matchRanges.append(range)
           }
           last = (word, range)
         }
       }
-      return places.filter { !$0.isEmpty }
+      return matchRanges.filter { !$0.isEmpty }
     }
   }
 }

@@ -89,7 +89,7 @@ enum IndexCommands {
       }
       if option < 3 { deletes = option == 0 }
     }
-    let keys: [[UInt8]] = deletes ? keys(of: index, at: call.engine.derived.place(of: number)) : []
+    let keys: [[UInt8]] = deletes ? keys(of: index, at: call.engine.derived.access(of: number)) : []
     if let filter: KeyFilter = call.writableKeys, !keys.allSatisfy({ $0.withUnsafeBytes(filter.allows) }) {
       throw CommandError("NOPERM No permissions to access a key")
     }
@@ -104,12 +104,12 @@ enum IndexCommands {
   }
 
   /// Also those that the build has not reached.
-  private static func keys(of index: SearchIndex, at place: DerivedAccess) -> [[UInt8]] {
-    if let reader: IndexReader = IndexReader(index, root: place.root, keys: place.reader), reader.isBuilt {
+  private static func keys(of index: SearchIndex, at access: DerivedAccess) -> [[UInt8]] {
+    if let reader: IndexReader = IndexReader(index, root: access.root, keys: access.reader), reader.isBuilt {
       return reader.root.allSlots.compactMap { reader.root.record($0).map { Array($0.key) } }
     }
     var keys: [[UInt8]] = []
-    place.keys.forEach {
+    access.keys.forEach {
       if index.hasPrefix($0.keyBytes), (try? index.accepts($0)) == true { keys.append(Array($0.keyBytes)) }
     }
     return keys

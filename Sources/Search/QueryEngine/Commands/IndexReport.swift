@@ -54,9 +54,9 @@ struct IndexReport {
       throw CommandError("Unknown index name")
     }
     try index.definition.authorize(call.readableKeys)
-    let place: DerivedAccess = call.engine.derived.place(of: number)
+    let access: DerivedAccess = call.engine.derived.access(of: number)
     let report: IndexReport = IndexReport(
-      index: index, root: IndexReader(index, root: place.root, keys: place.reader)?.root)
+      index: index, root: IndexReader(index, root: access.root, keys: access.reader)?.root)
     let cursors: [Int] = [nil, index.definition.name].map { state.cursors.count(of: $0, now: call.engine.dataTime) }
     Value.map(
       report.definition() + report.sizes() + report.activity(cursors: cursors, cursorsMax: state.cursors.countMax)
@@ -99,7 +99,7 @@ struct IndexReport {
       if let graph: VectorLayout.Graph = layout.graph {
         pairs += [("M", .count(graph.links)), ("ef_construction", .count(graph.constructionCandidates))]
       }
-    case .number, .place: break
+    case .number, .geo: break
     }
     return .attribute(pairs, flags: flags)
   }

@@ -140,19 +140,19 @@ struct QueryRequest: Sendable {
     let (clock, mayLeave): (@Sendable () -> Int64, Bool) = (call.engine.monotonicNanoseconds, call.mayReadOnSnapshot)
     let started: Int64 = clock()
     let deadline: Int64 = timeoutMilliseconds == 0 ? .max : started + Int64(timeoutMilliseconds) * 1_000_000
-    let place: DerivedAccess = derived.place(of: number)
+    let access: DerivedAccess = derived.access(of: number)
     var steps: Int = mayLeave ? 0 : Self.buildStepsMax
-    while steps > 0, place.root.map(SearchRoot.init)?.isBuilt != true, derived.build(steps: 1),
+    while steps > 0, access.root.map(SearchRoot.init)?.isBuilt != true, derived.build(steps: 1),
       clock() < min(deadline, started + Self.buildNanosecondsMax)
     { steps -= 1 }
     let lease: SnapshotLease? =
-      leases != nil && mayLeave && IndexReader(index, root: place.root, keys: place.reader)?.isBuilt == true
+      leases != nil && mayLeave && IndexReader(index, root: access.root, keys: access.reader)?.isBuilt == true
       ? leases?.take(from: call.engine) : nil
     let limit: WorkLimit = WorkLimit {
       mayLeave ? clock() &+ Int64($0) > started + Self.lockedNanosecondsMax : clock() > deadline
     }
     do throws(CommandError) {
-      guard var reader: IndexReader = IndexReader(index, root: place.root, keys: place.reader) else {
+      guard var reader: IndexReader = IndexReader(index, root: access.root, keys: access.reader) else {
         throw QueryOptions.notReady
       }
       reader.lease = lease
@@ -162,7 +162,7 @@ struct QueryRequest: Sendable {
       return try answer(reader, limit, call.reply)
     } catch {
       guard mayLeave, limit.isExceeded || error == QueryOptions.notReady else {
-        throw Self.explained(error, place.root)
+        throw Self.explained(error, access.root)
       }
     }
     readOnSnapshot(call, lease, until: deadline, answer)

@@ -99,7 +99,7 @@ struct DefinitionParser {
     case 0: kind = try text(&options)
     case 1: kind = try tags(&options, separator: isOfDocuments ? nil : UInt8(ascii: ","))
     case 2: kind = .number
-    case 3: kind = .place
+    case 3: kind = .geo
     case 4: kind = .vector(try layout())
     case 5:
       _ = reader.take(anyOf: ["FLAT", "SPHERICAL"])

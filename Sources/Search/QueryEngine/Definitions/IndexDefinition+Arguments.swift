@@ -30,7 +30,7 @@ extension IndexField {
       if let separator { words += Array(texts: "SEPARATOR") + [[separator]] }
       if isCaseSensitive { words += Array(texts: "CASESENSITIVE") }
     case .vector(let layout): words += layout.arguments()
-    case .number, .place: break
+    case .number, .geo: break
     }
     return words + options.arguments()
   }

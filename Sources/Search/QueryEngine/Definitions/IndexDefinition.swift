@@ -76,7 +76,7 @@ package final class IndexField: Sendable {
     case text(weight: Double)
     case tags(separator: UInt8?, isCaseSensitive: Bool)
     case number
-    case place
+    case geo
     case vector(VectorLayout)
   }
 
@@ -118,7 +118,7 @@ package final class IndexField: Sendable {
     case .text: "TEXT"
     case .tags: "TAG"
     case .number: "NUMERIC"
-    case .place: "GEO"
+    case .geo: "GEO"
     case .vector: "VECTOR"
     }
   }

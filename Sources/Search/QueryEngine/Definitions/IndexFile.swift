@@ -8,9 +8,9 @@ internal import TernVectors
 ///
 /// ```
 /// file     count │ index …
-/// index    name │ flags │ count │ field … │ HASH or JSON │ count │ prefix … │ FILTER? │ LANGUAGE_FIELD? │ SCORE_FIELD? │ PAYLOAD_FIELD? │
-///          score │ language │ own stop words │ synonyms │ TEMPORARY │ count │ alias …
-/// field    name │ path? │ type │ options │ place among the sortable ones │ details of the type
+/// index    name │ flags │ count │ field … │ HASH or JSON │ count │ prefix … │ FILTER? │ LANGUAGE_FIELD? │
+///          SCORE_FIELD? │ PAYLOAD_FIELD? │ score │ language │ own stop words │ synonyms │ TEMPORARY │ count │ alias …
+/// field    name │ path? │ type │ options │ position among the sortable fields │ details of the type
 /// ```
 ///
 /// Names end with a zero byte. What is optional follows a 1, or is a 0.
@@ -64,7 +64,7 @@ enum IndexFile: DefinitionFormat {
         switch field.kind {
         case .text, .tags: if !field.options.contains(.indexEmpty) { flags |= skipsEmpty }
         case .vector: flags |= hasVectors
-        case .number, .place: break
+        case .number, .geo: break
         }
       }
       string(index.name + [0])
@@ -93,7 +93,7 @@ enum IndexFile: DefinitionFormat {
           } else {
             counts(1024)
           }
-        case .number, .place: break
+        case .number, .geo: break
         }
       }
       string(Array((index.isOfDocuments ? "JSON" : "HASH").utf8) + [0])

@@ -6,14 +6,14 @@ internal import TernQueryLanguage
 /// A value that a query or a filter names in each document: an attribute of the schema, another field or path, or
 /// `__key`.
 struct DocumentColumn: Sendable {
-  private enum Place {
+  private enum Origin {
     case key
     case field([UInt8])
     case path(JSONPath)
     case nowhere
   }
 
-  private let place: Place
+  private let origin: Origin
   /// Its number in the schema.
   let field: Int?
   private let isNumber: Bool
@@ -28,15 +28,15 @@ struct DocumentColumn: Sendable {
     let attribute: IndexField? = field.map { index.fields[$0] }
     (isNumber, isSortable) = (attribute?.isNumber == true, attribute?.options.contains(.sortable) == true)
     if let attribute {
-      place = attribute.path.map(Place.path) ?? .field(attribute.identifier)
+      origin = attribute.path.map(Origin.path) ?? .field(attribute.identifier)
     } else if name.elementsEqual("__key".utf8) {
-      place = .key
+      origin = .key
     } else if index.isOfDocuments {
-      place =
+      origin =
         name.first == UInt8(ascii: "$")
-        ? name.withUnsafeBytes { try? JSONPath($0) }.map(Place.path) ?? .nowhere : .nowhere
+        ? name.withUnsafeBytes { try? JSONPath($0) }.map(Origin.path) ?? .nowhere : .nowhere
     } else {
-      place = .field(name)
+      origin = .field(name)
     }
   }
 
@@ -44,7 +44,7 @@ struct DocumentColumn: Sendable {
   ///
   /// - Parameter path: that of the change, if it has one
   func survives(_ change: KeyChange, _ path: JSONPath?) -> Bool {
-    switch (place, change) {
+    switch (origin, change) {
     case (.key, _), (.nowhere, _), (_, .expiry): true
     case (.field(let name), .fields(let call)):
       name.withUnsafeBytes { name in !(2..<call.count).contains { call[$0].buffer.isEqual(to: name) } }
@@ -53,14 +53,14 @@ struct DocumentColumn: Sendable {
     }
   }
 
-  var isKey: Bool { if case .key = place { true } else { false } }
+  var isKey: Bool { if case .key = origin { true } else { false } }
 
   /// - Parameters:
   ///   - now: fields that have expired then are missing
   ///   - asText: numbers keep all of their digits
   func value(in entry: Entry, at now: Int64, asText: Bool = false) -> RowValue? {
     var value: RowValue?
-    switch place {
+    switch origin {
     case .key: return .text(Array(entry.keyBytes))
     case .nowhere: return nil
     case .field(let name):

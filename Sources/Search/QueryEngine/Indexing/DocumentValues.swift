@@ -124,7 +124,7 @@ package struct DocumentValues {
         throw IndexingFailure("Invalid numeric value: '\(printable(text))'", field: number)
       }
       items.append(ValueKey.of(value))
-    case .place: items.append(try Self.place(text, field: number))
+    case .geo: items.append(try Self.geoKey(text, field: number))
     case .vector:
       throw IndexingFailure("Invalid JSON type: String type can represent only TEXT, TAG and GEO fields", field: number)
     }
@@ -181,7 +181,7 @@ package struct DocumentValues {
   }
 
   /// `longitude,latitude`, or with a space between them.
-  private static func place(_ text: RawBytes, field: Int) throws(IndexingFailure) -> UInt64 {
+  private static func geoKey(_ text: RawBytes, field: Int) throws(IndexingFailure) -> UInt64 {
     let parts: [Double?] = text.split(maxSplits: 2) { $0 == UInt8(ascii: ",") || $0 == 32 }.map { part in
       ArgumentReader.number(RawBytes(rebasing: part.drop { $0 == 32 }))
     }

@@ -58,7 +58,7 @@ struct IndexWriter {
           let code: UInt32 = hash.short(name)
           let term: UInt32 =
             header.pointee.terms.number(of: name, hash: code) ?? header.pointee.terms.add(name, hash: code, heap)
-          let count: UnsafeMutablePointer<TermCount> = place(of: term)
+          let count: UnsafeMutablePointer<TermCount> = countEntry(of: term)
           if count.pointee.term == 0, old == nil || header.pointee.terms[term]?.documents.contains(slot) != true {
             header.pointee.terms.insert(slot, into: term, heap)
           }
@@ -66,7 +66,7 @@ struct IndexWriter {
           (items[i], length, frequencyMax) = (UInt64(term), length + weight, max(frequencyMax, count.pointee.frequency))
         }
         if span.isPresent { record.append(terms: items) }
-      case .number, .place:
+      case .number, .geo:
         items = values.items[span.start..<span.end]
         root.fields[number].column.set(items, of: slot, old: { old?.section(number)?.values ?? [] }, heap)
         if span.isPresent { record.append(values: items) }
@@ -106,17 +106,17 @@ struct IndexWriter {
     old.forEachSection { field, section in
       switch fields[field].kind {
       case .text, .tags:
-        for i in 0..<section.termCount where section.term(i) != 0 && place(of: section.term(i)).pointee.term == 0 {
+        for i in 0..<section.termCount where section.term(i) != 0 && countEntry(of: section.term(i)).pointee.term == 0 {
           header.pointee.terms.remove(slot, from: section.term(i), heap)
         }
-      case .number, .place, .vector: break
+      case .number, .geo, .vector: break
       }
     }
   }
 
   /// The entry of a term, or the empty one that it would get.
   @inline(__always)
-  private func place(of term: UInt32) -> UnsafeMutablePointer<TermCount> {
+  private func countEntry(of term: UInt32) -> UnsafeMutablePointer<TermCount> {
     var i: Int = Int(truncatingIfNeeded: (UInt64(term) &* 0x9E37_79B9_7F4A_7C15) &>> 40)
     while true {
       let place: UnsafeMutablePointer<TermCount> = counts.address(i & (counts.count &- 1))

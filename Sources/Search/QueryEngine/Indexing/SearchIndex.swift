@@ -76,27 +76,27 @@ package final class SearchIndex: KeyFollower, @unchecked Sendable {
 
   package func keysWereReplaced() { skipsScan = false }
 
-  package func follow(_ key: RawBytes, at place: DerivedAccess) {
-    let entry: Entry? = place.entry(key)
-    if entry == nil { place.writes.noteRemoved(key) }
-    if let entry, columns.survive(place.writes.change),
-      let slot: UInt32 = root(at: place)?.slot(of: key, hash: place.reader.hash.short(key))
+  package func follow(_ key: RawBytes, at access: DerivedAccess) {
+    let entry: Entry? = access.entry(key)
+    if entry == nil { access.writes.noteRemoved(key) }
+    if let entry, columns.survive(access.writes.change),
+      let slot: UInt32 = root(at: access)?.slot(of: key, hash: access.reader.hash.short(key))
     {
-      return setExpiry(of: entry, at: slot, place)
+      return setExpiry(of: entry, at: slot, access)
     }
-    _ = follow(key, entry, at: place)
-    if !graphFields.isEmpty { place.requestBuilding() }
+    _ = follow(key, entry, at: access)
+    if !graphFields.isEmpty { access.requestBuilding() }
   }
 
   /// Visits keys in the order of their hashes, so that a step can end anywhere. The graphs come after that.
-  package func build(at place: DerivedAccess) -> Bool {
-    guard let root: SearchRoot = root(at: place) else { return false }
-    guard !root.isBuilt else { return advanceGraph(root, at: place) }
-    let (position, hash): (UInt64, ByteHash) = (root.header.pointee.position, place.reader.hash)
+  package func build(at access: DerivedAccess) -> Bool {
+    guard let root: SearchRoot = root(at: access) else { return false }
+    guard !root.isBuilt else { return advanceGraph(root, at: access) }
+    let (position, hash): (UInt64, ByteHash) = (root.header.pointee.position, access.reader.hash)
     var keys: [(hash: UInt64, entry: Entry)] = []
     var next: UInt64?
     if !skipsScan {
-      next = place.keys.visit(at: position) {
+      next = access.keys.visit(at: position) {
         if hasPrefix($0.keyBytes), hash.of($0.keyBytes) >= position { keys.append((hash.of($0.keyBytes), $0)) }
       }
     }
@@ -108,19 +108,19 @@ package final class SearchIndex: KeyFollower, @unchecked Sendable {
         next = key.hash
         break
       }
-      nanoseconds += follow(key.entry.keyBytes, key.entry, at: place)
+      nanoseconds += follow(key.entry.keyBytes, key.entry, at: access)
     }
-    guard let header: UnsafeMutablePointer<SearchRoot.Header> = editableRoot(at: place)?.header else { return false }
+    guard let header: UnsafeMutablePointer<SearchRoot.Header> = editableRoot(at: access)?.header else { return false }
     if let next { header.pointee.position = next } else { header.pointee.readyFields = header.pointee.fieldCount }
     return next != nil || !graphFields.isEmpty
   }
 
   /// Returns false if all graphs were complete.
-  private func advanceGraph(_ root: SearchRoot, at place: DerivedAccess) -> Bool {
+  private func advanceGraph(_ root: SearchRoot, at access: DerivedAccess) -> Bool {
     guard let field = graphFields.first(where: { root.fields[$0.number].vectors.graphStepCount > 0 }) else {
       return false
     }
-    editableRoot(at: place)?.fields[field.number].vectors.advanceGraph(field.layout, place.heap)
+    editableRoot(at: access)?.fields[field.number].vectors.advanceGraph(field.layout, access.heap)
     return true
   }
 
@@ -147,9 +147,9 @@ package final class SearchIndex: KeyFollower, @unchecked Sendable {
   }
 
   /// Returns an estimate of the time that it took, in nanoseconds.
-  private func follow(_ key: RawBytes, _ entry: Entry?, at place: DerivedAccess) -> Int {
-    guard let present: SearchRoot = root(at: place) else { return 0 }
-    let hash: ByteHash = place.reader.hash
+  private func follow(_ key: RawBytes, _ entry: Entry?, at access: DerivedAccess) -> Int {
+    guard let present: SearchRoot = root(at: access) else { return 0 }
+    let hash: ByteHash = access.reader.hash
     let code: UInt32 = hash.short(key)
     present.header.pointee.slots.prefetch(code)
     var document: Entry?
@@ -165,13 +165,13 @@ package final class SearchIndex: KeyFollower, @unchecked Sendable {
       statistics.note(error, of: key)
       if error.isBeyondLimit { excess = error }
     }
-    if excess != nil || present.header.pointee.oversized.entries.count > 0 { note(excess, of: key, at: place) }
-    if document != nil, writer.values.areLarge { place.writes.noteLarge(key) }
-    let known: UInt32? = place.root.flatMap { SearchRoot($0).slot(of: key, hash: code) }
-    guard document != nil || known != nil, let root: SearchRoot = editableRoot(at: place) else { return 1000 }
-    let (header, heap): (UnsafeMutablePointer<SearchRoot.Header>, ValueHeap) = (root.header, place.heap)
+    if excess != nil || present.header.pointee.oversized.entries.count > 0 { note(excess, of: key, at: access) }
+    if document != nil, writer.values.areLarge { access.writes.noteLarge(key) }
+    let known: UInt32? = access.root.flatMap { SearchRoot($0).slot(of: key, hash: code) }
+    guard document != nil || known != nil, let root: SearchRoot = editableRoot(at: access) else { return 1000 }
+    let (header, heap): (UnsafeMutablePointer<SearchRoot.Header>, ValueHeap) = (root.header, access.heap)
     let slot: UInt32 = known ?? header.pointee.slots.add(code, heap)
-    setExpiry(of: document, at: slot, place)
+    setExpiry(of: document, at: slot, access)
     if let scoreColumn: DocumentColumn = columns.score, let document {
       let score: Double =
         scoreColumn.value(in: document, at: .min)?.asNumber.flatMap { $0.isFinite ? $0 : nil } ?? definition.score
@@ -182,17 +182,17 @@ package final class SearchIndex: KeyFollower, @unchecked Sendable {
     return writer.write(document == nil ? nil : key, at: slot, definition.fields, root, hash, heap)
   }
 
-  private func setExpiry(of document: Entry?, at slot: UInt32, _ place: DerivedAccess) {
+  private func setExpiry(of document: Entry?, at slot: UInt32, _ access: DerivedAccess) {
     var key: UInt64 = document?.expiry.map(SearchRoot.expiryKey) ?? ValueKey.none
-    guard place.root.map(SearchRoot.init)?.header.pointee.expiries[slot] != key,
-      let root: SearchRoot = editableRoot(at: place)
+    guard access.root.map(SearchRoot.init)?.header.pointee.expiries[slot] != key,
+      let root: SearchRoot = editableRoot(at: access)
     else {
       return
     }
     let count: Int = key == ValueKey.none ? 0 : 1
     withUnsafeMutablePointer(to: &key) {
       root.header.pointee.expiries.set(
-        UnsafeMutableBufferPointer(start: $0, count: count), of: slot, old: { [] }, place.heap)
+        UnsafeMutableBufferPointer(start: $0, count: count), of: slot, old: { [] }, access.heap)
     }
   }
 
@@ -221,22 +221,22 @@ package final class SearchIndex: KeyFollower, @unchecked Sendable {
   /// A write that takes a document beyond a limit is refused. Where that is impossible, queries fail until the document
   /// fits.
   @inline(never)
-  private func note(_ excess: IndexingFailure?, of key: RawBytes, at place: DerivedAccess) {
+  private func note(_ excess: IndexingFailure?, of key: RawBytes, at access: DerivedAccess) {
     guard
-      editableRoot(at: place)?.header.pointee.oversized.set(
-        key, isIncluded: excess != nil, place.reader.hash, place.heap) == true,
+      editableRoot(at: access)?.header.pointee.oversized.set(
+        key, isIncluded: excess != nil, access.reader.hash, access.heap) == true,
       let excess
     else { return }
-    place.writes.refuse(
+    access.writes.refuse(
       CommandError("ERR \(excess.reason), which is the limit of the index '\(printable(definition.name))'"))
   }
 
   /// Creates the root, or makes room for new fields.
-  private func root(at place: DerivedAccess) -> SearchRoot? {
-    let old: SearchRoot? = place.root.map(SearchRoot.init)
+  private func root(at access: DerivedAccess) -> SearchRoot? {
+    let old: SearchRoot? = access.root.map(SearchRoot.init)
     guard old?.header.pointee.fieldCount != definition.fields.count else { return old }
     if !omitted.isEmpty {
-      place.log(
+      access.log(
         .warning,
         """
         The index '\(printable(definition.name))' uses \(omitted.joined(separator: ", ")), which Tern does not \
@@ -245,13 +245,13 @@ package final class SearchIndex: KeyFollower, @unchecked Sendable {
       )
       omitted = []
     }
-    place.root = SearchRoot(fields: definition.fields.count, replacing: old, place.heap).block
-    return place.root.map(SearchRoot.init)
+    access.root = SearchRoot(fields: definition.fields.count, replacing: old, access.heap).block
+    return access.root.map(SearchRoot.init)
   }
 
-  private func editableRoot(at place: DerivedAccess) -> SearchRoot? {
-    place.root = place.root.map(place.heap.editable)
-    return place.root.map(SearchRoot.init)
+  private func editableRoot(at access: DerivedAccess) -> SearchRoot? {
+    access.root = access.root.map(access.heap.editable)
+    return access.root.map(SearchRoot.init)
   }
 }
 

@@ -78,7 +78,7 @@ struct MatcherBuilder {
       guard let (number, field) = try field(name), field.isNumber, range.lower <= range.upper else { return nothing }
       return RangeMatcher(field: number, ValueKey.of(range.lower)...ValueKey.of(range.upper), root, limit)
     case .circle(let name, let longitude, let latitude, let meters):
-      guard let (number, field) = try field(name), case .place = field.kind, abs(longitude) <= 180, abs(latitude) <= 90,
+      guard let (number, field) = try field(name), case .geo = field.kind, abs(longitude) <= 180, abs(latitude) <= 90,
         meters >= 0
       else {
         return nothing

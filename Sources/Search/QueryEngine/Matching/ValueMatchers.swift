@@ -4,8 +4,8 @@ internal import TernIndex
 internal import TernQueryLanguage
 internal import TernVectors
 
-/// The documents with a number in a range, or with a place in a circle. The range of a circle is the band of its
-/// latitudes.
+/// The documents with a number in a range, or with a geographic location in a circle. The range of a circle is the band
+/// of its latitudes.
 final class RangeMatcher: Matcher {
   private let field: Int
   private let range: ClosedRange<UInt64>
@@ -25,7 +25,7 @@ final class RangeMatcher: Matcher {
   ) {
     let degrees: Double = min(meters / GeoPoint.earthRadius * 180 / .pi + 1e-6, 180)
     let south: UInt64 = ValueKey.of(longitude: -180, latitude: max(-90, latitude - degrees))
-    // Rounded like the places, so that one at the centre has the distance 0.
+    // The centre is rounded like the stored locations, so that a location at the centre has the distance 0.
     let centre: GeoPoint = ValueKey.point(ValueKey.of(longitude: longitude, latitude: latitude))
     self.init(
       field: field, south...ValueKey.of(longitude: 180, latitude: min(90, latitude + degrees)),

@@ -8,7 +8,7 @@ internal import TernIndex
 /// record   heap header │ length Float │ count │ key │ a section for each field
 /// section  0 for a missing field; or 1 + (count << 1 | is wide), then that many bytes
 /// bytes    text and tags: the numbers of the terms, as UInt16 or, if wide, UInt32. 0 stands between two texts
-///          numbers and places: their `ValueKey`s, unless there is just one
+///          numbers and geographic locations: their `ValueKey`s, unless there is just one
 /// ```
 ///
 /// Counts are varints. Fields beyond the end are missing.
@@ -35,25 +35,25 @@ struct DocumentRecord {
   var length: Float { block.load(fromByteOffset: 8, as: Float.self) }
 
   var key: RawBytes {
-    var place: UnsafeRawPointer = UnsafeRawPointer(block + 12)
-    let count: Int = Self.varint(&place)
-    return RawBytes(start: place, count: count)
+    var cursor: UnsafeRawPointer = UnsafeRawPointer(block + 12)
+    let count: Int = Self.varint(&cursor)
+    return RawBytes(start: cursor, count: count)
   }
 
   /// Visits the fields that are not missing.
   @inline(__always)
   func forEachSection(_ body: (_ field: Int, Section) -> Void) {
-    var place: UnsafeRawPointer = UnsafeRawPointer(block + 12)
+    var cursor: UnsafeRawPointer = UnsafeRawPointer(block + 12)
     let (keyCount, end): (Int, UnsafeRawPointer) = (
-      Self.varint(&place), UnsafeRawPointer(block + ValueHeap.byteCount(block))
+      Self.varint(&cursor), UnsafeRawPointer(block + ValueHeap.byteCount(block))
     )
-    place += keyCount
+    cursor += keyCount
     var field: Int = 0
-    while place < end {
-      let head: Int = Self.varint(&place) &- 1
+    while cursor < end {
+      let head: Int = Self.varint(&cursor) &- 1
       if head >= 0 {
-        body(field, Section(bytes: RawBytes(start: place, count: head &>> 1), isWide: head & 1 == 1))
-        place += head &>> 1
+        body(field, Section(bytes: RawBytes(start: cursor, count: head &>> 1), isWide: head & 1 == 1))
+        cursor += head &>> 1
       }
       field &+= 1
     }
@@ -66,11 +66,11 @@ struct DocumentRecord {
   }
 
   @inline(__always)
-  private static func varint(_ place: inout UnsafeRawPointer) -> Int {
+  private static func varint(_ cursor: inout UnsafeRawPointer) -> Int {
     var (value, shift): (Int, Int) = (0, 0)
     while true {
-      let byte: UInt8 = place.load(as: UInt8.self)
-      place += 1
+      let byte: UInt8 = cursor.load(as: UInt8.self)
+      cursor += 1
       value |= Int(byte & 127) &<< shift
       if byte < 128 { return value }
       shift &+= 7
@@ -93,12 +93,12 @@ struct RecordBuilder {
 
   mutating func append(terms: UnsafeMutableBufferPointer<UInt64>) {
     let isWide: Bool = terms.reduce(0, |) > UInt16.max
-    let place: UnsafeMutableRawPointer = section(bytes: terms.count &* (isWide ? 4 : 2), isWide: isWide)
+    let cursor: UnsafeMutableRawPointer = section(bytes: terms.count &* (isWide ? 4 : 2), isWide: isWide)
     for i in terms.indices {
       if isWide {
-        place.storeBytes(of: UInt32(truncatingIfNeeded: terms[i]), toByteOffset: 4 &* i, as: UInt32.self)
+        cursor.storeBytes(of: UInt32(truncatingIfNeeded: terms[i]), toByteOffset: 4 &* i, as: UInt32.self)
       } else {
-        place.storeBytes(of: UInt16(truncatingIfNeeded: terms[i]), toByteOffset: 2 &* i, as: UInt16.self)
+        cursor.storeBytes(of: UInt16(truncatingIfNeeded: terms[i]), toByteOffset: 2 &* i, as: UInt16.self)
       }
     }
   }

@@ -9,7 +9,8 @@ internal import TernQueryLanguage
 /// each document.
 ///
 /// ```
-/// key in `order`   name, or a language's space of stems and the stem of a word (at most `orderedBytesMax`) │ 0 │ number UInt32
+/// key in `order`   name, or a language's space of stems and the stem of a word (at most `orderedBytesMax`) │
+///                  0 │ number UInt32
 /// ```
 struct TermTable {
   struct Term {

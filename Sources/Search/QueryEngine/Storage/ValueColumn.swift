@@ -2,9 +2,10 @@ internal import TernDataTypes
 internal import TernEngine
 internal import TernIndex
 
-/// Numbers and places as integers in the same order. Places are ordered by latitude, and exact to a centimetre.
+/// Encodes numbers and geographic locations as integers that sort in the same order. Locations are ordered by latitude,
+/// and exact to a centimetre.
 enum ValueKey {
-  /// No number or place has one of these.
+  /// The reserved keys `none` and `several` are never the encoding of a number or a location.
   static let none: UInt64 = 0
   static let several: UInt64 = 1
 
@@ -24,7 +25,8 @@ enum ValueKey {
   }
 }
 
-/// The values of a field with numbers or places, by document and in their order. All zero bytes are an empty column.
+/// The values of a field with numbers or geographic locations, by document and in their order. All zero bytes are an
+/// empty column.
 struct ValueColumn {
   /// `ValueKey.several` stands for the values in the document's record.
   private(set) var values: PagedArray<UInt64>

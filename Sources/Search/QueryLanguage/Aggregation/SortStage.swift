@@ -1,7 +1,7 @@
 internal import TernEngine
 
-/// SORTBY. It keeps about twice as many rows as are asked for; after each sort, the last of those turns away most
-/// others.
+/// SORTBY. It keeps about twice as many rows as are asked for; after each sort, the last row that is still
+/// wanted serves as a threshold, which rejects most of the later rows.
 final class SortStage: Stage {
   private struct Entry {
     let row: PendingRow

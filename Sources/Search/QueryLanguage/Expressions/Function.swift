@@ -176,7 +176,8 @@ enum Function: String {
     return .list(parts)
   }
 
-  /// In meters, rounded to centimeters. Each place is two numbers, or a text such as "10.1,54.3".
+  /// Returns the distance between two locations in meters, rounded to centimeters. Each location is two numbers, or a
+  /// text such as "10.1,54.3".
   private static func distance(_ arguments: [RowValue]) -> RowValue {
     var angles: [Double] = []
     for argument in arguments {

@@ -1,6 +1,6 @@
 package import TernEngine
 
-// Tags, numbers and places.
+// Parses the filters on tags, numbers and geographic locations.
 extension QueryParser {
   /// Begins at the field's token. For a text clause it returns nil, and stops after the colon or at the bar before
   /// another field.

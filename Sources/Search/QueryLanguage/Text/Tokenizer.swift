@@ -18,7 +18,7 @@ package struct Tokenizer {
 
   package init(splitsIdeographs: Bool = true) { self.splitsIdeographs = splitsIdeographs }
 
-  /// `body` gets each word folded, valid while it runs, and its place in `text`. Stop words are included.
+  /// `body` gets each word folded, valid while it runs, and its byte range in `text`. Stop words are included.
   package mutating func forEachWord(
     in text: UnsafeRawBufferPointer, _ body: (_ word: UnsafeRawBufferPointer, _ range: Range<Int>) -> Void
   ) {

@@ -17,12 +17,12 @@ extension BloomFilter {
   /// The chunk after the one with this cursor, or the first for 0; nil after the last.
   func chunk(at cursor: Int) -> (cursor: Int, bytes: [UInt8])? {
     guard cursor != 0 else { return (1, description) }
-    guard cursor > 0, let (layer, offset) = place(of: cursor - 1) else { return nil }
+    guard cursor > 0, let (layer, offset) = locate(of: cursor - 1) else { return nil }
     let bytes: [UInt8] = layers[layer].bits.bytes(from: offset, limit: Self.chunkBytesMax)
     return (cursor + bytes.count, bytes)
   }
 
-  private func place(of position: Int) -> (layer: Int, offset: Int)? {
+  private func locate(of position: Int) -> (layer: Int, offset: Int)? {
     var offset: Int = position
     for (i, layer) in layers.enumerated() {
       if offset < layer.bits.byteCount { return (i, offset) }
@@ -82,7 +82,7 @@ extension BloomFilter {
   /// Writes a chunk of bits.
   mutating func load(_ chunk: UnsafeRawBufferPointer, cursor: Int, in heap: ValueHeap) throws(CommandError) {
     guard cursor > chunk.count else { throw .badChunk }
-    guard let (layer, offset) = place(of: cursor - 1 - chunk.count) else {
+    guard let (layer, offset) = locate(of: cursor - 1 - chunk.count) else {
       throw CommandError("ERR invalid offset - no link found")
     }
     guard chunk.count <= layers[layer].bits.byteCount - offset else {

@@ -36,7 +36,7 @@ struct PagedBits {
     (node + ValueHeap.headerBytes).assumingMemoryBound(to: ValueBlock?.self)
   }
 
-  /// The place of the byte at `offset`; nil if its page does not exist.
+  /// The address of the byte at `offset`; nil if its page does not exist.
   @inline(__always)
   private func find(_ offset: Int) -> UnsafeMutablePointer<UInt8>? {
     guard var block: ValueBlock = root else { return nil }
@@ -57,7 +57,7 @@ struct PagedBits {
     return block
   }
 
-  /// The place of the byte at `offset`, in a page that may be changed.
+  /// The address of the byte at `offset`, in a page that may be changed.
   @inline(__always)
   private mutating func editable(_ offset: Int, below editableRoot: ValueBlock, in heap: ValueHeap)
     -> UnsafeMutablePointer<UInt8>

@@ -1,7 +1,7 @@
 internal import CTern
 internal import TernEngine
 
-/// Commands that add places or return facts about them.
+/// Commands that add locations or return facts about them.
 extension GeoCommands {
   /// The longitude at `index` and the latitude after it.
   static func point(_ call: Call, _ index: Int) throws(CommandError) -> GeoPoint {
@@ -107,7 +107,7 @@ extension GeoCommands {
     let set = try call.database.sortedSet(call.key(1))
     call.reply.array(call.count - 2)
     for i in 2..<max(2, call.count) {
-      if let point = set?.place(call[i].buffer) { reply(call, point) } else { call.reply.nullArray() }
+      if let point = set?.location(call[i].buffer) { reply(call, point) } else { call.reply.nullArray() }
     }
   }
 
@@ -127,7 +127,7 @@ extension GeoCommands {
     guard call.count <= 5 else { throw .syntax }
     let unit = call.count == 5 ? try unit(call, 4) : 1
     let set = try call.database.sortedSet(call.key(1))
-    guard let set, let from = set.place(call[2].buffer), let to = set.place(call[3].buffer) else {
+    guard let set, let from = set.location(call[2].buffer), let to = set.location(call[3].buffer) else {
       return call.reply.null()
     }
     reply(call, distance: from.distance(to: to) / unit)

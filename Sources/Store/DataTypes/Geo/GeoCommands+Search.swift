@@ -32,7 +32,7 @@ extension GeoCommands {
     var withHash = false
     var withPoint = false
     var takesAny = false
-    /// 0 returns all places.
+    /// The maximum number of locations to return; 0 means no limit.
     var count = 0
     var isDescending: Bool?
     /// The argument with the destination key.
@@ -86,7 +86,7 @@ extension GeoCommands {
       request.isNowhere = true
       return
     }
-    guard let point = set.place(call[index].buffer) else {
+    guard let point = set.location(call[index].buffer) else {
       throw CommandError("ERR could not decode requested zset member")
     }
     request.centre = point
@@ -216,7 +216,7 @@ extension GeoCommands {
     let request = try request(call, form, set)
     var found: [GeoMatch] = []
     if let set, let centre = request.centre, let shape = request.shape {
-      found = places(set, GeoArea(centre: centre, shape: shape, unit: request.unit), request)
+      found = locations(set, GeoArea(centre: centre, shape: shape, unit: request.unit), request)
     }
     if let destination = request.destination {
       store(call, destination, set, found, request, event: form.isSearch ? "geosearchstore" : "georadiusstore")
@@ -225,9 +225,9 @@ extension GeoCommands {
     }
   }
 
-  private static func places(_ set: SortedSetView, _ area: GeoArea, _ request: Request) -> [GeoMatch] {
-    var found = set.places(in: area, limit: request.takesAny ? request.count : 0)
-    // With a count but without an order, the nearest places are meant.
+  private static func locations(_ set: SortedSetView, _ area: GeoArea, _ request: Request) -> [GeoMatch] {
+    var found = set.locations(in: area, limit: request.takesAny ? request.count : 0)
+    // With a count but without an order, the nearest locations are meant.
     let isDescending = request.isDescending ?? (request.count > 0 && !request.takesAny ? false : nil)
     if let isDescending {
       let order = found.indices.sorted {

@@ -1,6 +1,6 @@
 package import TernEngine
 
-/// Commands about places, whose coordinates are scores of a sorted set.
+/// Commands about geographic locations, whose coordinates are scores of a sorted set.
 package enum GeoCommands {
   package static let all: [CommandSpec] = [
     geoaddSpec, geodistSpec, geohashSpec, geoposSpec, geosearchSpec, geosearchstoreSpec, georadiusSpec, georadiusRoSpec,
@@ -183,6 +183,7 @@ extension CommandArgument {
     .block([
       CommandArgument("num-vertices", .integer, token: "BYPOLYGON"),
       CommandArgument(
-        "vertex", .block([CommandArgument("longitude", .double), CommandArgument("latitude", .double)]), multiple: true),
+        "vertex", .block([CommandArgument("longitude", .double), CommandArgument("latitude", .double)]),
+        multiple: true),
     ]), since: "9.0.0")
 }

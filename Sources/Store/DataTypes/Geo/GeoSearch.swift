@@ -131,7 +131,7 @@ struct GeoMatch {
 
 extension SortedSetView {
   /// The members within an area, cell by cell; at most `limit` if that is positive.
-  func places(in area: GeoArea, limit: Int) -> [GeoMatch] {
+  func locations(in area: GeoArea, limit: Int) -> [GeoMatch] {
     var found: [GeoMatch] = []
     found.reserveCapacity(8)
     for cell in area.cover {
@@ -150,5 +150,5 @@ extension SortedSetView {
     return found
   }
 
-  func place(_ member: UnsafeRawBufferPointer) -> GeoPoint? { score(member).map { GeoCell(score: $0).centre } }
+  func location(_ member: UnsafeRawBufferPointer) -> GeoPoint? { score(member).map { GeoCell(score: $0).centre } }
 }

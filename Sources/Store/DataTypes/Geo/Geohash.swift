@@ -106,7 +106,7 @@ struct GeoCell: Equatable {
     return UInt32(truncatingIfNeeded: bits | bits >> 16)
   }
 
-  // MARK: places
+  // MARK: locations
 
   private func edge(_ index: UInt32, _ max: Double) -> Double {
     -max + (Double(index) / Double(UInt64(1) << UInt64(steps))) * (max + max)

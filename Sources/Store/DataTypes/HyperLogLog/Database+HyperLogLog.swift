@@ -13,7 +13,7 @@ extension Database {
   }
 
   func hyperLogLogForWrite(_ key: KeyView) throws(CommandError) -> StringSlot? {
-    guard let position = try stringPlace(key) else { return nil }
+    guard let position = try stringSlot(key) else { return nil }
     guard HyperLogLog.isValid(position.entry.sketch) else { throw Self.notHyperLogLog }
     return position
   }
@@ -32,7 +32,7 @@ extension Database {
     if let position, HyperLogLog.isDense(position.entry.sketch) {
       let bytes = editBytes(key, at: position)
       for i in 0..<count {
-        let (register, value) = HyperLogLog.place(of: element(i))
+        let (register, value) = HyperLogLog.registerUpdate(for: element(i))
         if HyperLogLog.raiseDense(bytes, register, to: value) { updates += 1 }
       }
       if updates > 0 { HyperLogLog.invalidateCache(bytes) }
@@ -40,7 +40,7 @@ extension Database {
       var edited = editor(position)
       do {
         for i in 0..<count {
-          let (register, value) = HyperLogLog.place(of: element(i))
+          let (register, value) = HyperLogLog.registerUpdate(for: element(i))
           if try edited.raise(register, to: value) { updates += 1 }
         }
       } catch {
@@ -72,7 +72,7 @@ extension Database {
     } catch {
       throw Self.corruptedHyperLogLog
     }
-    guard mayCacheResults, let position = try stringPlace(key) else { return cardinality }
+    guard mayCacheResults, let position = try stringSlot(key) else { return cardinality }
     let bytes = editBytes(key, at: position)
     HyperLogLog.setCachedCardinality(bytes, cardinality)
     if effects.isRecording {

@@ -73,7 +73,7 @@ enum HyperLogLog {
   // MARK: elements
 
   /// The register of an element, and the least value that the element gives it.
-  static func place(of element: UnsafeRawBufferPointer) -> (register: Int, value: UInt8) {
+  static func registerUpdate(for element: UnsafeRawBufferPointer) -> (register: Int, value: UInt8) {
     let hash = MurmurHash.of(element, seed: 0xadc8_3b19)
     // The bit after the last ends the count for a hash of zeros.
     let rest = (hash >> UInt64(indexBits)) | 1 << UInt64(hashBits)

@@ -83,7 +83,7 @@ extension HyperLogLogCommands {
     for i in 0..<HyperLogLog.registers { HyperLogLog.setDenseRegister(bytes, i, 0) }
     var checkpoint: UInt64 = 1
     for element in 1...UInt64(100_000) {
-      let (register, value) = withUnsafeBytes(of: element.littleEndian) { HyperLogLog.place(of: $0) }
+      let (register, value) = withUnsafeBytes(of: element.littleEndian) { HyperLogLog.registerUpdate(for: $0) }
       _ = HyperLogLog.raiseDense(bytes, register, to: value)
       guard element == checkpoint else { continue }
       checkpoint *= 10

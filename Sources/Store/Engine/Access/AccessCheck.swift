@@ -128,8 +128,8 @@ private enum ChannelUse {
   }
 }
 
-/// The position of the key for the many commands with exactly one key in a fixed place. This avoids a search through
-/// the arguments.
+/// The position of the key for the many commands with exactly one key at a fixed argument index. This avoids a search
+/// through the arguments.
 struct OnlyKey {
   let index: Int
   let permissions: KeyPermissions

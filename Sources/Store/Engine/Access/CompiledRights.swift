@@ -5,7 +5,8 @@
 /// the reason.
 ///
 /// ```
-/// 4 × 4 slots of 32 bytes     four for each set of required permissions: a prefix's length plus 1, then its bytes; 0 ends the four
+/// 4 × 4 slots of 32 bytes     four for each set of required permissions: a prefix's length plus 1,
+///                             then its bytes; 0 ends the four
 /// 1 byte for each command     unknown │ allowed │ keyed + the permissions that its only key needs
 /// ```
 ///

@@ -34,7 +34,7 @@ package struct ChangeSet: Sendable {
 
 /// Collects an engine's changes while readers need to know them. Used under the node's lock.
 package final class ChangeRecorder {
-  /// A place to which a rollback returns.
+  /// A position in the recorded changes, to which a rollback returns.
   struct Mark {
     fileprivate var keys: Int32 = 0
     fileprivate var entries: Int32 = 0

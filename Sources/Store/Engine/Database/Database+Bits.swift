@@ -186,7 +186,7 @@ extension Database {
       result = UnsafeMutableRawBufferPointer.allocate(byteCount: length, alignment: 16)
       result.initializeMemory(as: UInt8.self, repeating: 0)
     } else {
-      // Combines long strings directly in their new place, which takes half the memory and half the time.
+      // Combines long strings directly in the result's memory, which takes half the memory and half the time.
       table.setByteString(
         destination, at: position, UnsafeRawBufferPointer(start: nil, count: 0), isRaw: true, expiry: nil,
         access: accessClock)

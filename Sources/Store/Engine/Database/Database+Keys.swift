@@ -146,7 +146,7 @@ extension Database {
     return (next, keys)
   }
 
-  // MARK: names and places
+  // MARK: renaming, copying and moving
 
   /// Renames `source` to `destination`, whose old value is lost. Returns false if `replacing` is false and
   /// `destination` exists. Throws if `source` does not exist.

@@ -192,17 +192,19 @@ extension Database {
   // MARK: the middle
 
   /// Replaces the element at an index, counted from the tail if negative.
-  package func setListElement(_ key: KeyView, _ place: Int64, _ element: UnsafeRawBufferPointer) throws(CommandError) {
+  package func setListElement(_ key: KeyView, _ requestedIndex: Int64, _ element: UnsafeRawBufferPointer)
+    throws(CommandError)
+  {
     guard let position = try collectionForWrite(key, .list) else { throw .noSuchKey }
     var value = listValue(position.entry)
-    guard let at = Self.listIndex(place, value.count) else { throw .outOfRange }
+    guard let at = Self.listIndex(requestedIndex, value.count) else { throw .outOfRange }
     value.willGrow(bytes: element.count, count: 1)
     value.set(at, ListpackValue(element))
     store(value, key, at: position)
     if effects.isRecording {
       effects.begin(index, 4, "LSET")
       effects.argument(key)
-      effects.argument(place)
+      effects.argument(requestedIndex)
       effects.argument(element)
     }
     changed(key, .list, "lset")

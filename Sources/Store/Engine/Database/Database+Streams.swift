@@ -49,7 +49,8 @@ extension Database {
     return stream
   }
 
-  /// Like `changed`, but does not affect watches. Redis does the same for changes that leave the entries as they are.
+  /// Like `changed`, but does not invalidate a WATCH. Redis does the same for changes that leave the entries as they
+  /// are.
   func streamChanged(_ key: KeyView, _ event: StaticString, dirty: Int64 = 1) {
     hot.pointee.dirty &+= dirty
     if hot.pointee.notifies { engine.notify(.stream, event, key, in: index) }

@@ -14,21 +14,21 @@ package protocol KeyFollower: AnyObject, Sendable {
   var keepsKeys: Bool { get }
 
   /// A key with one of the prefixes may have changed. The follower looks at its present value.
-  func follow(_ key: UnsafeRawBufferPointer, at place: DerivedAccess)
+  func follow(_ key: UnsafeRawBufferPointer, at access: DerivedAccess)
   /// All keys were replaced, and the value was discarded.
   func keysWereReplaced()
   /// The keys and the value are those of an earlier time again.
   func keysWereRestored()
   /// Builds a small part of the value. Returns false if it is complete.
-  func build(at place: DerivedAccess) -> Bool
+  func build(at access: DerivedAccess) -> Bool
   /// Why the node should get no clients. It is only asked while the node serves, and the value is complete.
-  func unreadiness(at place: DerivedAccess) -> String?
+  func unreadiness(at access: DerivedAccess) -> String?
 }
 
 extension KeyFollower {
   package var keepsKeys: Bool { false }
   package func keysWereRestored() {}
-  package func unreadiness(at place: DerivedAccess) -> String? { nil }
+  package func unreadiness(at access: DerivedAccess) -> String? { nil }
 }
 
 /// Keeps memory and snapshots between commands, as the cursors of searches do.
@@ -155,13 +155,13 @@ package final class DerivedData {
   }
 
   /// - Parameter number: the position in `followers`
-  package func place(of number: Int) -> DerivedAccess { DerivedAccess(database: databases[0], slot: roots[number]) }
+  package func access(of number: Int) -> DerivedAccess { DerivedAccess(database: databases[0], slot: roots[number]) }
 
   /// Must follow each change of a key in database 0.
   func follow(_ key: KeyView) {
     for i in prefixes.indices
     where roots[i].pointee != nil && prefixes[i].contains(where: { key.buffer.starts(with: $0) }) {
-      DeepStack.run { followers[i].follow(key.buffer, at: place(of: i)) }
+      DeepStack.run { followers[i].follow(key.buffer, at: access(of: i)) }
     }
   }
 
@@ -178,7 +178,7 @@ package final class DerivedData {
   /// Visits the guards that follow this key.
   func forEachGuard(of key: UnsafeRawBufferPointer, _ body: (any RecordGuard, DerivedAccess) -> Void) {
     for i in prefixes.indices where prefixes[i].contains(where: { key.starts(with: $0) }) {
-      if let follower: any RecordGuard = followers[i] as? any RecordGuard { body(follower, place(of: i)) }
+      if let follower: any RecordGuard = followers[i] as? any RecordGuard { body(follower, access(of: i)) }
     }
   }
 
@@ -189,7 +189,7 @@ package final class DerivedData {
 
   /// That of the first follower that has a reason. All are asked.
   package func unreadiness() -> String? {
-    followers.indices.compactMap { followers[$0].unreadiness(at: place(of: $0)) }.first
+    followers.indices.compactMap { followers[$0].unreadiness(at: access(of: $0)) }.first
   }
 
   // MARK: building
@@ -207,7 +207,7 @@ package final class DerivedData {
     let before: State = state
     defer { if !hasRoots(of: before) { changes.onIndexChange?() } }
     DeepStack.run {
-      for i in followers.indices where (0..<steps).allSatisfy({ _ in followers[i].build(at: place(of: i)) }) {
+      for i in followers.indices where (0..<steps).allSatisfy({ _ in followers[i].build(at: access(of: i)) }) {
         isIncomplete = true
       }
     }

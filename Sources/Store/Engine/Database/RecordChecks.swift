@@ -1,7 +1,7 @@
 /// A follower whose keys hold records, which clients must not damage.
 package protocol RecordGuard: KeyFollower {
   /// Whether the key, as it is now, may hold data that do not look like a record; nil if it is not the key of a record.
-  func toleratesForeignValue(at key: UnsafeRawBufferPointer, _ place: DerivedAccess) -> Bool?
+  func toleratesForeignValue(at key: UnsafeRawBufferPointer, _ access: DerivedAccess) -> Bool?
   /// Why the entry could not be added to database 0; nil if it could.
   func objection(to entry: Entry) -> String?
 }
@@ -200,9 +200,9 @@ package final class RecordChecks {
   /// Returns whether the argument is the key of a record.
   private func noteKey(_ index: Int, of call: Call) -> Bool {
     var isTolerant: Bool?
-    call.engine.derived.forEachGuard(of: call[index].buffer) { follower, place in
+    call.engine.derived.forEachGuard(of: call[index].buffer) { follower, access in
       if isTolerant != false {
-        isTolerant = follower.toleratesForeignValue(at: call[index].buffer, place) ?? isTolerant
+        isTolerant = follower.toleratesForeignValue(at: call[index].buffer, access) ?? isTolerant
       }
     }
     if isTolerant == true { tolerantKeys.insert(call.bytes(index)) }

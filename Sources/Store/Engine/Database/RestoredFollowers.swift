@@ -35,7 +35,7 @@ struct RestoredFollowers {
       for i in keeping {
         let prefixes: [[UInt8]] = state.followers[i].prefixes
         for key in keys where prefixes.contains(where: { key.starts(with: $0) }) {
-          key.withUnsafeBytes { state.followers[i].follow($0, at: derived.place(of: i)) }
+          key.withUnsafeBytes { state.followers[i].follow($0, at: derived.access(of: i)) }
         }
       }
     }

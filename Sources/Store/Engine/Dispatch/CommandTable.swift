@@ -109,7 +109,7 @@ package final class CommandTable: @unchecked Sendable {
         if count >= 4 {
           head = load4(bytes, 0) | load4(bytes, count &- 4) &<< UInt64((count &- 4) &* 8)
         } else {
-          // Covers the first, the middle and the last byte. Overlapping ones have the same place.
+          // Covers the first, the middle and the last byte. If two of them are the same byte, they get the same shift.
           head = 0
           if count > 0 {
             let middle = count &>> 1

@@ -15,7 +15,7 @@ package struct SnapshotSource {
   /// False if MONITOR must show each command, or if the leader must see each access to choose keys for eviction.
   package var allowsCommands: Bool { !engine.gates.contains(.monitors) && !countsAccesses }
   /// The data are exactly those of the log's end, and no savepoint is open.
-  package var isAtRest: Bool {
+  package var isQuiescent: Bool {
     !engine.isExecutingTransaction && !engine.effects.isPending && !engine.effects.isSuspended
   }
   /// Includes the copies that snapshots have caused.

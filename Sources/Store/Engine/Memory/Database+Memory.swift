@@ -21,7 +21,7 @@ extension Database {
     }
   }
 
-  /// The memory of a key and its value: the entry's block, the value's blocks, and the place in the table. Large
+  /// The memory of a key and its value: the entry's block, the value's blocks, and its share of the key table. Large
   /// collections are sampled, and the others are exact.
   package func memoryUsage(of entry: Entry, samples: Int) -> Int {
     var bytes = entry.byteCount + tableBytesPerKey

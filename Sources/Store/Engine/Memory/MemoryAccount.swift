@@ -3,14 +3,17 @@
 /// | What | In INFO | Counts towards |
 /// |---|---|---|
 /// | keys and values | `used_memory_dataset` | `maxmemory` |
-/// | input and unsent output of clients, queues of MULTI, subscriptions | `mem_clients_normal` | `maxmemory`, `maxmemory-clients`; output: `client-output-buffer-limit` |
-/// | the part of it for invalidation messages | `mem_clients_normal` | `maxmemory-clients` |
+/// | input and unsent output of clients, MULTI queues, subscriptions | `mem_clients_normal` | see below |
+/// | the part of that output for invalidation messages | `mem_clients_normal` | `maxmemory-clients` |
 /// | the replication backlog | `mem_replication_backlog` | `maxmemory` |
 /// | the log for slow replicas | `mem_clients_slaves` | `client-output-buffer-limit replica` |
 /// | the log for the append-only file | `mem_aof_buffer` | nothing |
 /// | replaced values that a snapshot needs, and `ExemptKeys` | `mem_not_counted_for_evict` | nothing |
 /// | tables for tracking, subscriptions and the slowlog | `used_memory_overhead` | `maxmemory` |
 /// | the interpreter, scripts and function libraries | `used_memory_vm_total`, `used_memory_scripts` | `maxmemory` |
+///
+/// The input, output, queues and subscriptions of clients count towards `maxmemory` and `maxmemory-clients`. Their
+/// unsent output also counts towards `client-output-buffer-limit`.
 ///
 /// Memory that grows when keys are evicted does not count towards `maxmemory`. Otherwise each eviction would cause the
 /// next one.

@@ -216,7 +216,7 @@ package struct ReplyBuffer: @unchecked Sendable {
     return content + bytes.count + 2
   }
 
-  // Hundreds of places write replies. Inlined, these methods would make up a sixth of the engine's code and of its
+  // Hundreds of call sites write replies. Inlined, these methods would make up a sixth of the engine's code and of its
   // build time.
   @inline(never)
   private func header(_ type: UInt8, _ value: Int64) { headerAtOnce(type, value) }
@@ -253,7 +253,7 @@ package struct ReplyBuffer: @unchecked Sendable {
     raw("\r\n")
   }
 
-  /// As above, for a line that need not be UTF-8.
+  /// Writes an error reply whose text, code word first, need not be UTF-8.
   package func error(bytes line: [UInt8]) {
     state.pointee.errorCount &+= 1
     raw("-")

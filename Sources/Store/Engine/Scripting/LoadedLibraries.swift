@@ -1,16 +1,16 @@
 /// The function libraries of an interpreter. Adding, replacing or removing one takes no longer when there are many.
 struct LoadedLibraries {
-  private var libraries: [[UInt8]: (place: Int, library: FunctionLibrary)] = [:]
+  private var libraries: [[UInt8]: (loadOrder: Int, library: FunctionLibrary)] = [:]
   /// By name in upper case, as the names of functions ignore case.
   private var functions: [[UInt8]: (library: [UInt8], function: FunctionLibrary.Function)] = [:]
-  private var nextPlace: Int = 0
+  private var nextLoadOrder: Int = 0
   private(set) var sourceBytes: Int = 0
 
   var count: Int { libraries.count }
   var functionCount: Int { functions.count }
   var names: [[UInt8]] { Array(libraries.keys) }
   /// In the order in which they were first loaded.
-  var inOrder: [FunctionLibrary] { libraries.values.sorted { $0.place < $1.place }.map(\.library) }
+  var inOrder: [FunctionLibrary] { libraries.values.sorted { $0.loadOrder < $1.loadOrder }.map(\.library) }
 
   func contains(_ name: [UInt8]) -> Bool { libraries[name] != nil }
   func function(_ name: some Sequence<UInt8>) -> FunctionLibrary.Function? { functions[name.map(uppercased)]?.function }
@@ -21,10 +21,10 @@ struct LoadedLibraries {
 
   /// Returns the library that it replaces.
   mutating func insert(_ library: FunctionLibrary) -> FunctionLibrary? {
-    let place: Int = libraries[library.name]?.place ?? nextPlace
+    let loadOrder: Int = libraries[library.name]?.loadOrder ?? nextLoadOrder
     let old: FunctionLibrary? = remove(library.name)
-    nextPlace += 1
-    libraries[library.name] = (place, library)
+    nextLoadOrder += 1
+    libraries[library.name] = (loadOrder, library)
     sourceBytes += library.source.count
     for function in library.functions { functions[function.name.map(uppercased)] = (library.name, function) }
     return old

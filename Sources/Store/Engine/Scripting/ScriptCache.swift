@@ -79,25 +79,27 @@ struct ScriptCache {
   mutating func code(sha1: UnsafeRawBufferPointer) -> ScriptCode? {
     guard sha1.count == 40 else { return nil }
     let name = sha1.loadUnaligned(as: SHA1Text.self)
-    let place = Int(truncatingIfNeeded: name.place)
-    guard recent[place].name == name, let code = recent[place].code else { return remember(sha1: sha1, at: place) }
-    if recent[place].isEvictable { noteUse(at: place) }
+    let cacheSlot = Int(truncatingIfNeeded: name.cacheSlot)
+    guard recent[cacheSlot].name == name, let code = recent[cacheSlot].code else {
+      return remember(sha1: sha1, at: cacheSlot)
+    }
+    if recent[cacheSlot].isEvictable { noteUse(at: cacheSlot) }
     return code
   }
 
   @inline(never)
-  private mutating func noteUse(at place: Int) {
+  private mutating func noteUse(at cacheSlot: Int) {
     uses &+= 1
-    recent[place].lastUse = uses
+    recent[cacheSlot].lastUse = uses
   }
 
   @inline(never)
-  private mutating func remember(sha1: UnsafeRawBufferPointer, at place: Int) -> ScriptCode? {
+  private mutating func remember(sha1: UnsafeRawBufferPointer, at cacheSlot: Int) -> ScriptCode? {
     guard let script = find(sha1: sha1) else { return nil }
     noteRecentUses()
-    recent[place] = Recent(
+    recent[cacheSlot] = Recent(
       name: sha1.loadUnaligned(as: SHA1Text.self), code: script.code, lastUse: uses, isEvictable: !script.isLoaded)
-    recentScripts[place] = script
+    recentScripts[cacheSlot] = script
     return script.code
   }
 
@@ -115,7 +117,7 @@ struct ScriptCache {
     var c: UInt64 = 0
     var d: UInt64 = 0
     var e: UInt64 = 0
-    var place: UInt64 { (a ^ a >> 8) & 15 }
+    var cacheSlot: UInt64 { (a ^ a >> 8) & 15 }
   }
 
   private mutating func note(_ script: Script) -> Script {

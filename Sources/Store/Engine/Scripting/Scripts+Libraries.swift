@@ -129,7 +129,7 @@ extension Scripts {
       throw CommandError("ERR No functions registered")
     }
     lua.finishRun()
-    library.state = lua.watchState(of: library.functions.map(\.reference))
+    library.state = lua.trackState(of: library.functions.map(\.reference))
     return library
   }
 

@@ -287,7 +287,7 @@ final class Scripts {
     default: line = Array((stopReason ?? "ERR Script killed by user with SCRIPT KILL...").utf8)
     }
     line += " script: \(run.map(name) ?? "")".utf8
-    if let place = lua.errorPlace { line += ", on \(place.source):\(place.line).".utf8 }
+    if let place = lua.errorLocation { line += ", on \(place.source):\(place.line).".utf8 }
     return CommandError(bytes: line, isCounted: isCounted)
   }
 }

@@ -99,15 +99,16 @@ extension Engine {
     if session !== caller { sessions.killed.append(session) }
   }
 
-  /// Counts turns of `reads` connections, `writes` of which got replies, with `bytes` bytes in total.
-  package func noteTurns(reads: Int, writes: Int, bytes: Int) {
+  /// Adds to the statistics that `reads` connections had a time slice (a hold of the node's lock), and that `writes` of
+  /// them got replies, of `bytes` bytes in total.
+  package func noteTimeSlices(reads: Int, writes: Int, bytes: Int) {
     statistics.reads &+= Int64(reads)
     statistics.writes &+= Int64(writes)
     statistics.outputBytes &+= Int64(bytes)
   }
 
-  /// Those of `noteTurns` that were not made by the main event loop.
-  package func noteThreadedTurns(reads: Int, writes: Int) {
+  /// Counts the reads and writes of an event loop other than the main loop. They are also passed to `noteTimeSlices`.
+  package func noteThreadedTimeSlices(reads: Int, writes: Int) {
     statistics.threadedReads &+= Int64(reads)
     statistics.threadedWrites &+= Int64(writes)
   }

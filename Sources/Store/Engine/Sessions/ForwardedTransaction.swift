@@ -1,9 +1,10 @@
 /// The transaction of a follower's client, on its way to the leader.
 ///
 /// Commands about the connection or the member stay behind. They run when the leader has executed the others, and their
-/// replies take their places in the reply to EXEC. They touch no data, so the transaction is still atomic.
+/// replies are inserted at their original positions in the reply to EXEC. They touch no data, so the transaction is
+/// still atomic.
 package struct ForwardedTransaction {
-  private enum Place {
+  private enum Destination {
     case leader
     case here
     /// It changes how the following commands run, so the leader needs it, too.
@@ -16,7 +17,7 @@ package struct ForwardedTransaction {
   private static let genericAbort: [UInt8] = Array("-EXECABORT Transaction discarded because of previous".utf8)
 
   /// By position in the queue. All other commands run on the leader.
-  private var places: [Int: Place] = [:]
+  private var destinations: [Int: Destination] = [:]
   /// The first command that the leader has refused to queue had this error. The client has got QUEUED for it.
   private var refusal: [UInt8]?
   /// The number of replies that precede that of EXEC.
@@ -30,12 +31,12 @@ package struct ForwardedTransaction {
     bytes += RESPCommand.encode("MULTI")
     for (index, item) in session.transaction.queued.enumerated() {
       item.withCall(of: engine, session) { call in
-        let place: Place = Self.place(of: call, &expectsDebugger)
-        if place != .leader { places[index] = place }
-        if place == .here, ["client|tracking", "client|caching"].contains(call.command.pointee.fullName) {
+        let destination: Destination = Self.destination(of: call, &expectsDebugger)
+        if destination != .leader { destinations[index] = destination }
+        if destination == .here, ["client|tracking", "client|caching"].contains(call.command.pointee.fullName) {
           changesTracking = true
         }
-        guard place == .leader || place == .both else { return }
+        guard destination == .leader || destination == .both else { return }
         skips += 1
         Self.encode(call, into: &bytes)
       }
@@ -55,7 +56,7 @@ package struct ForwardedTransaction {
     }
   }
 
-  private static func place(of call: Call, _ expectsDebugger: inout Bool) -> Place {
+  private static func destination(of call: Call, _ expectsDebugger: inout Bool) -> Destination {
     let flags: CommandFlags = call.command.pointee.flags
     if flags.contains(.runsScript), exchange(&expectsDebugger, with: false) { return .nowhere }
     if !flags.isDisjoint(with: [.touchesData, .runsScript, .mayReplicate]) || isInseparable(call) { return .leader }
@@ -93,7 +94,7 @@ package struct ForwardedTransaction {
     if let refusal, reply.starts(with: Self.genericAbort) {
       return session.reply.raw(Array("-EXECABORT Transaction discarded because of: ".utf8) + refusal)
     }
-    guard !places.isEmpty, reply.first == UInt8(ascii: "*"), !reply.starts(with: "*-".utf8),
+    guard !destinations.isEmpty, reply.first == UInt8(ascii: "*"), !reply.starts(with: "*-".utf8),
       let newline: Int = reply.firstIndex(of: 10),
       !session.gates.contains(.closing)
     else { return session.reply.raw(reply) }
@@ -109,9 +110,10 @@ package struct ForwardedTransaction {
     engine.hostTransaction.depth += 1
     var start: Int = 0
     for (index, item) in queued.enumerated() {
-      let place: Place = places[index] ?? .leader
-      let end: Int = place == .leader || place == .both ? ReplyScan.end(of: replies, from: start) ?? start : start
-      switch place {
+      let destination: Destination = destinations[index] ?? .leader
+      let end: Int =
+        destination == .leader || destination == .both ? ReplyScan.end(of: replies, from: start) ?? start : start
+      switch destination {
       case .leader: session.reply.raw(UnsafeRawBufferPointer(rebasing: replies[start..<end]))
       case .here, .both: item.withCall(of: engine, session, engine.performQueued)
       case .nowhere: item.withCall(of: engine, session, engine.routing.refuseDebugged)

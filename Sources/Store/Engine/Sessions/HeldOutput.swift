@@ -4,7 +4,7 @@
 /// buffer while there are parts. Parts are released one by one, so that a client that sends requests without pause gets
 /// its replies.
 package final class HeldOutput {
-  /// The output of one turn under the lock.
+  /// The output of one time slice, which is one hold of the node's lock by the session.
   package final class Part {
     package fileprivate(set) var bytes: [UInt8]
     /// The part can be sent when the log up to this offset is durable.

@@ -29,7 +29,7 @@ package struct Pause {
   private var orders: [Order?] = Array(repeating: nil, count: Purpose.allCases.count)
   package private(set) var allCommands = false
   package private(set) var isOn = false
-  /// Writers only wait for a slow disk, a slow replica, or the turn of a transaction.
+  /// Writers only wait for a slow disk, a slow replica, or a transaction that has priority after several conflicts.
   package private(set) var isForLag = false
   /// The time when the first pause ends by itself.
   package private(set) var nextEnd: Int64 = .max
@@ -77,7 +77,7 @@ extension Engine {
     // The commands that a relay carries wait one by one.
     if pause.allCommands { return session.origin == nil || call.command.pointee.fullName != "replconf" }
     if pause.isForLag, call.isSentinelHello { return false }
-    // The command knows whose turn it is.
+    // TERN.COMMIT checks for itself which transaction has priority, so the pause lets it through.
     if pause.isForLag, pause.isOn(.turn), call.command.pointee.fullName == "tern.commit" { return false }
     return !flags(of: call).any.isDisjoint(with: [.write, .mayReplicate])
   }

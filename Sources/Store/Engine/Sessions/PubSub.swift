@@ -176,24 +176,24 @@ extension PubSub {
 private struct SubscribedPatterns {
   /// Entries without sessions are gaps. There are at most as many gaps as other entries.
   private(set) var entries: [(pattern: [UInt8], sessions: [Session])] = []
-  private var places: [ByteName: Int] = [:]
-  var count: Int { places.count }
+  private var entryIndexes: [ByteName: Int] = [:]
+  var count: Int { entryIndexes.count }
 
   mutating func add(_ session: Session, _ pattern: [UInt8]) {
-    if let place = places[ByteName(pattern)] { return entries[place].sessions.append(session) }
-    places[ByteName(pattern)] = entries.count
+    if let entryIndex = entryIndexes[ByteName(pattern)] { return entries[entryIndex].sessions.append(session) }
+    entryIndexes[ByteName(pattern)] = entries.count
     entries.append((pattern, [session]))
   }
 
   mutating func remove(_ session: Session, _ pattern: [UInt8]) {
-    guard let place = places[ByteName(pattern)] else { return }
-    entries[place].sessions.removeAll { $0 === session }
-    guard entries[place].sessions.isEmpty else { return }
-    entries[place].pattern = []
-    places[ByteName(pattern)] = nil
-    guard places.count * 2 < entries.count else { return }
+    guard let entryIndex = entryIndexes[ByteName(pattern)] else { return }
+    entries[entryIndex].sessions.removeAll { $0 === session }
+    guard entries[entryIndex].sessions.isEmpty else { return }
+    entries[entryIndex].pattern = []
+    entryIndexes[ByteName(pattern)] = nil
+    guard entryIndexes.count * 2 < entries.count else { return }
     entries.removeAll { $0.sessions.isEmpty }
-    for (place, entry) in entries.enumerated() { places[ByteName(entry.pattern)] = place }
+    for (entryIndex, entry) in entries.enumerated() { entryIndexes[ByteName(entry.pattern)] = entryIndex }
   }
 }
 

@@ -1,7 +1,7 @@
-/// Exchanges data between a driver and a session at the end of a turn under the lock. There is a single call, since
-/// calls between modules are expensive.
+/// Exchanges data between a driver and a session at the end of a time slice, which is one hold of the node's lock by
+/// the session. There is a single call, since calls between modules are expensive.
 extension Session {
-  package struct TurnEnd {
+  package struct TimeSliceEnd {
     /// The size of the replies in the driver's buffer.
     package let replyBytes: Int
     /// The same as in the session.
@@ -11,9 +11,9 @@ extension Session {
   }
 
   /// - Parameter output: receives the replies, unless they are held
-  package func endTurn(output: ReplyBuffer) -> TurnEnd {
+  package func endTimeSlice(output: ReplyBuffer) -> TimeSliceEnd {
     let replyBytes = held == nil ? reply.move(to: output) : 0
-    return TurnEnd(
+    return TimeSliceEnd(
       replyBytes: replyBytes, neededBytes: hot.pointee.neededBytes,
       isStopped: !hot.pointee.gates.isDisjoint(with: [.blocked, .closing]))
   }

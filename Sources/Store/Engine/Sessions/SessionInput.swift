@@ -5,7 +5,8 @@ package struct SessionInput {
   package let count: Int
   /// The number of executed bytes. Pass the rest again later.
   package internal(set) var consumed = 0
-  /// The replies have reached `turnReplyBytesMax`, or the time is up. Nothing more is executed in this turn.
+  /// The replies have reached `timeSliceReplyBytesMax`, or the time is up. Nothing more is executed in this time slice
+  /// (this hold of the node's lock).
   package internal(set) var isFull = false
   /// The session's gates before the first of these requests ran.
   package internal(set) var initialGates: Session.Gates = []
@@ -16,16 +17,16 @@ package struct SessionInput {
   var replyCountMax = Int.max
   var nanosecondsLeft: Int64
 
-  /// The time after which the rest of a pipeline waits for other clients.
-  package static var turnMilliseconds: Int64 { 5 }
+  /// The length of a time slice in milliseconds. After this time, the rest of a pipeline waits for other clients.
+  package static var timeSliceMilliseconds: Int64 { 5 }
 
-  /// - Parameter isTimed: execution stops after `turnMilliseconds`, between two commands
+  /// - Parameter isTimed: execution stops after `timeSliceMilliseconds`, between two commands
   @inline(__always)
   package init(_ session: Session, _ bytes: UnsafeRawPointer, _ count: Int, isTimed: Bool = false) {
     self.session = session
     self.bytes = bytes
     self.count = count
-    nanosecondsLeft = isTimed ? Self.turnMilliseconds * 1_000_000 : .max
+    nanosecondsLeft = isTimed ? Self.timeSliceMilliseconds * 1_000_000 : .max
   }
 
   @inline(__always)

@@ -5,7 +5,7 @@ internal import CTern
 
 /// A list's listpacks, head to tail.
 package struct ListWalk {
-  private enum Place {
+  private enum Stage {
     case flat
     case head
     case tree(TreePosition?)
@@ -14,42 +14,42 @@ package struct ListWalk {
   }
 
   private let reader: ListReader
-  private var place: Place
+  private var stage: Stage
   /// The number of listpacks.
   package let count: Int
 
   package init(_ entry: Entry) {
     reader = ListReader(entry)
     guard entry.layout == .tree else {
-      place = .flat
+      stage = .flat
       count = 1
       return
     }
     let root = ListRoot(entry.valueBlock)
-    place = root.head == nil ? .tail : .head
+    stage = root.head == nil ? .tail : .head
     count = root.treeCount + (root.head == nil ? 1 : 2)
   }
 
   package mutating func next() -> UnsafeRawBufferPointer? {
-    switch place {
+    switch stage {
     case .end: return nil
     case .flat:
-      place = .end
+      stage = .end
       return ListpackBlock(reader.block).listpack.bytes
     case .head:
       let root = ListRoot(reader.block)
-      place = .tree(root.view.first)
+      stage = .tree(root.view.first)
       return root.head?.listpack.bytes
     case .tail:
-      place = .end
+      stage = .end
       return ListRoot(reader.block).tail.listpack.bytes
     case .tree(let position):
       let view = ListRoot(reader.block).view
       guard let position, let item = view.item(at: position) else {
-        place = .tail
+        stage = .tail
         return next()
       }
-      place = .tree(view.next(position))
+      stage = .tree(view.next(position))
       return ListChunk(item.chunk).listpack.bytes
     }
   }

@@ -44,10 +44,10 @@ package struct TrackingTable {
   }
 
   private(set) var slots: [Slot] = []
-  private var places: [[UInt8]: Int] = [:]
+  private var slotIndexes: [[UInt8]: Int] = [:]
   /// In no order.
   var prefixes: [Prefix] = []
-  private var prefixPlaces: [[UInt8]: Int] = [:]
+  private var prefixIndexes: [[UInt8]: Int] = [:]
   private(set) var itemCount = 0
   private var keyBytes = 0
   var hasBroadcasts = false
@@ -58,12 +58,12 @@ package struct TrackingTable {
   package var memoryBytes: Int { slots.count * 96 + itemCount * 8 + keyBytes * 2 }
 
   mutating func remember(_ key: [UInt8], _ session: Int64) {
-    if let place = places[key] {
-      let index = slots[place].sessions.partitioningIndex { $0 >= session }
-      if index < slots[place].sessions.count, slots[place].sessions[index] == session { return }
-      slots[place].sessions.insert(session, at: index)
+    if let slotIndex = slotIndexes[key] {
+      let index = slots[slotIndex].sessions.partitioningIndex { $0 >= session }
+      if index < slots[slotIndex].sessions.count, slots[slotIndex].sessions[index] == session { return }
+      slots[slotIndex].sessions.insert(session, at: index)
     } else {
-      places[key] = slots.count
+      slotIndexes[key] = slots.count
       slots.append(Slot(key: key, sessions: [session]))
       keyBytes += key.count
     }
@@ -72,43 +72,43 @@ package struct TrackingTable {
 
   /// Forgets the key, and returns its sessions.
   mutating func forget(_ key: [UInt8]) -> [Int64] {
-    guard let place = places.removeValue(forKey: key) else { return [] }
-    let sessions = slots[place].sessions
+    guard let slotIndex = slotIndexes.removeValue(forKey: key) else { return [] }
+    let sessions = slots[slotIndex].sessions
     itemCount -= sessions.count
     keyBytes -= key.count
     let last = slots.removeLast()
-    if place < slots.count {
-      slots[place] = last
-      places[last.key] = place
+    if slotIndex < slots.count {
+      slots[slotIndex] = last
+      slotIndexes[last.key] = slotIndex
     }
     return sessions
   }
 
   mutating func forgetAll() {
     slots = []
-    places = [:]
+    slotIndexes = [:]
     itemCount = 0
     keyBytes = 0
   }
 
   mutating func add(_ session: Int64, prefix: [UInt8]) {
-    if let i = prefixPlaces[prefix] {
+    if let i = prefixIndexes[prefix] {
       if !prefixes[i].sessions.contains(session) { prefixes[i].sessions.append(session) }
     } else {
-      prefixPlaces[prefix] = prefixes.count
+      prefixIndexes[prefix] = prefixes.count
       prefixes.append(Prefix(bytes: prefix, sessions: [session]))
     }
   }
 
   mutating func remove(_ session: Int64, prefix: [UInt8]) {
-    guard let i = prefixPlaces[prefix] else { return }
+    guard let i = prefixIndexes[prefix] else { return }
     prefixes[i].sessions.removeAll { $0 == session }
     guard prefixes[i].sessions.isEmpty else { return }
-    prefixPlaces[prefix] = nil
+    prefixIndexes[prefix] = nil
     let last = prefixes.removeLast()
     guard i < prefixes.count else { return }
     prefixes[i] = last
-    prefixPlaces[last.bytes] = i
+    prefixIndexes[last.bytes] = i
   }
 }
 

@@ -16,15 +16,15 @@ struct BuildLog {
     lastLine = nil
   }
 
-  mutating func noteStep(of name: String, _ root: IndexRoot, at place: DerivedAccess) {
+  mutating func noteStep(of name: String, _ root: IndexRoot, at access: DerivedAccess) {
     let now: Int64 = clock()
     if let progress: Int = root.phase.progress {
       guard now - (lastLine ?? started) >= Self.intervalNanoseconds else { return }
       lastLine = now
-      place.log(.notice, "Building the indexes of '\(name)': \(progress) % done")
+      access.log(.notice, "Building the indexes of '\(name)': \(progress) % done")
     } else if lastLine != nil {
       let count: Int = root.trees[IndexRoot.documents].count
-      place.log(.notice, "Built the indexes of '\(name)': \(count) records in \((now - started) / 1_000_000) ms")
+      access.log(.notice, "Built the indexes of '\(name)': \(count) records in \((now - started) / 1_000_000) ms")
     }
   }
 }

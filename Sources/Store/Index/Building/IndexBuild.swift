@@ -4,10 +4,10 @@ internal import TernEngine
 /// the time. So the build sorts them first, and fills each page once.
 ///
 /// ```
-/// phase        a step                                                 a write meanwhile
-/// scanning     gives the entries of one segment to a `KeySorter`      lists its id as changed, if the scan has passed it
-/// sorting      appends sorted keys to the trees                       lists its id as changed
-/// catching up  updates changed documents, then reports duplicates     updates the trees
+/// phase        a step                                              a write meanwhile
+/// scanning     gives the entries of one segment to a `KeySorter`   lists its id as changed, if the scan has passed it
+/// sorting      appends sorted keys to the trees                    lists its id as changed
+/// catching up  updates changed documents, then reports duplicates  updates the trees
 /// ```
 ///
 /// The scan reads each document at most once, so the trees agree with each other after sorting, even where they are out
@@ -38,21 +38,21 @@ struct IndexBuild {
   let set: IndexSet
   /// Editable.
   let root: IndexRoot
-  let place: DerivedAccess
+  let access: DerivedAccess
 
   /// A step that ends a phase begins the next, so a small keyspace needs one step for each segment.
   func step(batchBytes: Int) {
     if let block: ValueBlock = root.sorter {
-      var sorter = KeySorter(taking: block, place.heap)
+      var sorter = KeySorter(taking: block, access.heap)
       if case .scanning(let position) = root.phase { scan(at: position, into: &sorter) }
       if case .sorting(_, let bytes) = root.phase {
         var done: Int = 0
         while done < batchBytes, !sorter.isFinished {
-          done += sorter.step(batchBytes: batchBytes, place.heap, emit: append)
+          done += sorter.step(batchBytes: batchBytes, access.heap, emit: append)
         }
         root.phase = sorter.isFinished ? .catchingUp : .sorting(bytesLeft: sorter.byteCount, bytes: bytes)
       }
-      root.sorter = sorter.stored(in: place.heap)
+      root.sorter = sorter.stored(in: access.heap)
     }
     if case .catchingUp = root.phase { catchUp() }
   }
@@ -60,11 +60,11 @@ struct IndexBuild {
   private func scan(at position: UInt64, into sorter: inout KeySorter) {
     var entries: [Entry] = []
     entries.reserveCapacity(288)
-    let next: UInt64? = place.keys.visit(at: position) { entries.append($0) }
+    let next: UInt64? = access.keys.visit(at: position) { entries.append($0) }
     // In a loop of its own, so that the cache misses overlap.
     for entry in entries { RawBytes(start: entry.key, count: 64).prefetch() }
-    let hash: ByteHash = place.reader.hash
-    let heap: ValueHeap = place.heap
+    let hash: ByteHash = access.reader.hash
+    let heap: ValueHeap = access.heap
     for (i, entry) in entries.enumerated() {
       if i + 2 < entries.count, set.layout.hasPrefix(of: entries[i + 2].keyBytes),
         case .bytes(let value)? = entries[i + 2].string
@@ -73,7 +73,7 @@ struct IndexBuild {
       }
       // The segment may have been merged with one that was scanned already.
       guard let id: RawBytes = set.reader.id(of: entry.keyBytes), hash.of(entry.keyBytes) >= position else { continue }
-      let postings: RawPostings = set.read(entry, id: id, at: place)
+      let postings: RawPostings = set.read(entry, id: id, at: access)
       guard !postings.bytes.isEmpty else { continue }
       sorter.add(postings.bytes, to: IndexRoot.documents, isUnique: false, heap)
       postings.forEach { posting in
@@ -89,18 +89,18 @@ struct IndexBuild {
       let isTaken: Bool =
         i == 0
         ? root.trees[tree].hasKey(withValues: values(batch[0])) : values(batch[i - 1]).compare(values(batch[i])) == 0
-      if isTaken { root.noteSuspect(batch[i].id(inTree: tree), place.heap) }
+      if isTaken { root.noteSuspect(batch[i].id(inTree: tree), access.heap) }
     }
-    root.trees[tree].append(batch, place.heap)
+    root.trees[tree].append(batch, access.heap)
   }
 
   private func catchUp() {
     for _ in 0..<Self.updatesPerStep {
-      if let id: [UInt8] = root.changed.popLast(place.heap) {
-        id.withUnsafeBytes { set.update($0, set.layout.key(of: $0).withUnsafeBytes(place.entry), at: place) }
-      } else if let id: [UInt8] = root.suspects.popLast(place.heap) {
+      if let id: [UInt8] = root.changed.popLast(access.heap) {
+        id.withUnsafeBytes { set.update($0, set.layout.key(of: $0).withUnsafeBytes(access.entry), at: access) }
+      } else if let id: [UInt8] = root.suspects.popLast(access.heap) {
         id.withUnsafeBytes { id in
-          root.postings(of: id).forEach { if set.isUnique($0) { set.logClash(of: $0, id: id, at: place) } }
+          root.postings(of: id).forEach { if set.isUnique($0) { set.logClash(of: $0, id: id, at: access) } }
         }
       } else {
         root.phase = .complete

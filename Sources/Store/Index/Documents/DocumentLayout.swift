@@ -7,11 +7,11 @@ package protocol DocumentSchema: AnyObject, Sendable {
   /// with any bytes.
   func readFields(of value: RawBytes, id: RawBytes, into values: inout FieldValues) throws(DocumentError)
   /// Why a client must not store this entry, even if this node can read it.
-  func objection(toStoring entry: Entry, at place: DerivedAccess) -> String?
+  func objection(toStoring entry: Entry, at access: DerivedAccess) -> String?
 }
 
 extension DocumentSchema {
-  package func objection(toStoring entry: Entry, at place: DerivedAccess) -> String? { nil }
+  package func objection(toStoring entry: Entry, at access: DerivedAccess) -> String? { nil }
 
   package func fields(of value: RawBytes, id: RawBytes) throws(DocumentError) -> FieldValues {
     var values = FieldValues(capacity: layout.fields.count + 2)

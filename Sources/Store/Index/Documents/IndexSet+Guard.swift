@@ -6,9 +6,9 @@ package import TernEngine
 /// fail. It is tolerated where the key has another purpose: it holds such a value already, or has a name like
 /// `user:ada:cart`.
 extension IndexSet: RecordGuard {
-  package func toleratesForeignValue(at key: RawBytes, _ place: DerivedAccess) -> Bool? {
+  package func toleratesForeignValue(at key: RawBytes, _ access: DerivedAccess) -> Bool? {
     guard reader.id(of: key) != nil else { return nil }
-    guard let entry: Entry = place.entry(key), !entry.isExpired(at: place.now) else {
+    guard let entry: Entry = access.entry(key), !entry.isExpired(at: access.now) else {
       return key.after(layout.prefix.count).contains(UInt8(ascii: ":"))
     }
     return entry.type != .string || entry.withStringBytes(DocumentLayout.isForeign)
@@ -25,11 +25,11 @@ extension IndexSet: RecordGuard {
   }
 
   /// Returns true if the present command will be undone because of this error.
-  func refuses(_ entry: Entry, _ error: DocumentError, at place: DerivedAccess) -> Bool {
-    guard place.checks.isChecking, !error.isForeign || !place.checks.toleratesForeignValue(at: entry.keyBytes) else {
+  func refuses(_ entry: Entry, _ error: DocumentError, at access: DerivedAccess) -> Bool {
+    guard access.checks.isChecking, !error.isForeign || !access.checks.toleratesForeignValue(at: entry.keyBytes) else {
       return false
     }
-    place.checks.refuse(entry.keyBytes, error.reason)
+    access.checks.refuse(entry.keyBytes, error.reason)
     return true
   }
 }

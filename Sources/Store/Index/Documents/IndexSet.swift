@@ -5,11 +5,11 @@ package import TernEngine
 /// `IndexBuild` fills them. After that there is one way to change them: `update` looks at a document, and makes the
 /// indexes agree with it. It does not matter how the key has changed, or whether it has.
 ///
-/// Used under the node's lock. Snapshots only read `schema`, `layout` and `places`.
+/// Used under the node's lock. Snapshots only read `schema`, `layout` and `fieldPositions`.
 package final class IndexSet: KeyFollower, @unchecked Sendable {
   package let schema: any DocumentSchema
   package let layout: DocumentLayout
-  let places: [FieldPositions]
+  let fieldPositions: [FieldPositions]
   let reader: DocumentReader
   /// Apart, so that many bad keys do not silence the other kind.
   private let keyWarnings: Warnings = Warnings()
@@ -37,7 +37,7 @@ package final class IndexSet: KeyFollower, @unchecked Sendable {
     buildLog = BuildLog(clock: clock)
     self.schema = schema
     layout = schema.layout
-    places = schema.layout.fields.indices.map { FieldPositions(of: $0, in: schema.layout) }
+    fieldPositions = schema.layout.fields.indices.map { FieldPositions(of: $0, in: schema.layout) }
     reader = DocumentReader(schema)
   }
 
@@ -57,83 +57,87 @@ package final class IndexSet: KeyFollower, @unchecked Sendable {
 
   package func keysWereReplaced() { hasBeenReady = false }
 
-  package func unreadiness(at place: DerivedAccess) -> String? {
+  package func unreadiness(at access: DerivedAccess) -> String? {
     guard !hasBeenReady else { return nil }
-    let missed: IndexView.Missed? = IndexView(self, place).missed()
+    let missed: IndexView.Missed? = IndexView(self, access).missed()
     hasBeenReady = missed == nil
     return missed.map { "this instance cannot read its records: '\($0.key)' \($0.error.reason)" }
   }
 
-  package func build(at place: DerivedAccess) -> Bool {
-    if place.root == nil {
-      place.root = IndexRoot(indexes: layout.indexes.count, in: place.heap).block
+  package func build(at access: DerivedAccess) -> Bool {
+    if access.root == nil {
+      access.root = IndexRoot(indexes: layout.indexes.count, in: access.heap).block
       buildLog.begin()
     }
-    guard place.root.map(IndexRoot.init)?.phase.progress != nil, let root: IndexRoot = editableRoot(place) else {
+    guard access.root.map(IndexRoot.init)?.phase.progress != nil, let root: IndexRoot = editableRoot(access) else {
       return false
     }
-    IndexBuild(set: self, root: root, place: place).step(batchBytes: batchBytes)
-    buildLog.noteStep(of: layout.name, root, at: place)
+    IndexBuild(set: self, root: root, access: access).step(batchBytes: batchBytes)
+    buildLog.noteStep(of: layout.name, root, at: access)
     guard case .complete = root.phase else { return true }
     return false
   }
 
-  package func follow(_ key: RawBytes, at place: DerivedAccess) {
-    guard let block: ValueBlock = place.root, let id: RawBytes = reader.id(of: key) else { return }
-    if place.checks.isChecking,
-      let reason: String = place.entry(key).flatMap({ schema.objection(toStoring: $0, at: place) })
+  package func follow(_ key: RawBytes, at access: DerivedAccess) {
+    guard let block: ValueBlock = access.root, let id: RawBytes = reader.id(of: key) else { return }
+    if access.checks.isChecking,
+      let reason: String = access.entry(key).flatMap({ schema.objection(toStoring: $0, at: access) })
     {
-      place.checks.refuse(key, reason)
+      access.checks.refuse(key, reason)
     }
     switch IndexRoot(block).phase {
-    case .complete, .catchingUp: return update(id, place.entry(key), at: place)
-    case .scanning(let position) where place.reader.hash.of(key) >= position: break
-    case .scanning, .sorting: editableRoot(place)?.changed.insert(id, place.heap)
+    case .complete, .catchingUp: return update(id, access.entry(key), at: access)
+    case .scanning(let position) where access.reader.hash.of(key) >= position: break
+    case .scanning, .sorting: editableRoot(access)?.changed.insert(id, access.heap)
     }
     // The build reads the key later, which is too late to refuse it.
-    guard place.checks.isChecking, let entry: Entry = place.entry(key) else { return }
+    guard access.checks.isChecking, let entry: Entry = access.entry(key) else { return }
     do throws(DocumentError) { _ = try reader.postings(of: entry, id: id) } catch {
-      _ = refuses(entry, error, at: place)
+      _ = refuses(entry, error, at: access)
     }
   }
 
   /// Makes the trees agree with a document.
-  func update(_ id: RawBytes, _ entry: Entry?, at place: DerivedAccess) {
-    let new: RawPostings = read(entry, id: id, at: place)
-    guard let block: ValueBlock = place.root else { return }
+  func update(_ id: RawBytes, _ entry: Entry?, at access: DerivedAccess) {
+    let new: RawPostings = read(entry, id: id, at: access)
+    guard let block: ValueBlock = access.root else { return }
     let old: RawPostings = reader.storedPostings(of: id, in: IndexRoot(block))
     let isSame: Bool = old.bytes.compare(new.bytes) == 0
-    if !isSame { replace(old, by: new, id: id, at: place) }
-    guard let changes: ChangeRecorder = place.changes else { return }
+    if !isSame { replace(old, by: new, id: id, at: access) }
+    guard let changes: ChangeRecorder = access.changes else { return }
     if isSame || !reportsOnlyNewEntries { changes.note(entries: old.bytes, of: ObjectIdentifier(self)) }
     if !isSame { changes.note(entries: new.bytes, of: ObjectIdentifier(self)) }
   }
 
   /// The entries that a key should have. Also updates the lists of rejected keys.
-  func read(_ entry: Entry?, id: RawBytes, at place: DerivedAccess) -> RawPostings {
+  func read(_ entry: Entry?, id: RawBytes, at access: DerivedAccess) -> RawPostings {
     do throws(DocumentError) {
       let postings: RawPostings = if let entry { try reader.postings(of: entry, id: id) } else { RawPostings() }
-      if place.root.map(IndexRoot.init)?.hasRejections == true { noteRejection(of: id, in: nil, at: place) }
+      if access.root.map(IndexRoot.init)?.hasRejections == true { noteRejection(of: id, in: nil, at: access) }
       return postings
     } catch {
-      if let entry, refuses(entry, error, at: place) { return RawPostings() }
+      if let entry, refuses(entry, error, at: access) { return RawPostings() }
       let consequence: String = error.isForeign ? "leave it out" : "fail"
       keyWarnings.log(
-        "'\(printable(layout.key(of: id)))' \(error.reason). Queries of '\(layout.name)' \(consequence).", at: place)
-      noteRejection(of: id, in: error.isForeign ? IndexRoot.foreign : IndexRoot.unreadable, at: place)
+        "'\(printable(layout.key(of: id)))' \(error.reason). Queries of '\(layout.name)' \(consequence).", at: access)
+      noteRejection(of: id, in: error.isForeign ? IndexRoot.foreign : IndexRoot.unreadable, at: access)
       return RawPostings()
     }
   }
 
   /// - Parameter wanted: the tree that lists the key from now on; nil for a document, or no key
-  private func noteRejection(of id: RawBytes, in wanted: Int?, at place: DerivedAccess) {
-    guard let root: IndexRoot = editableRoot(place) else { return }
+  private func noteRejection(of id: RawBytes, in wanted: Int?, at access: DerivedAccess) {
+    guard let root: IndexRoot = editableRoot(access) else { return }
     for tree in IndexRoot.foreign...IndexRoot.unreadable {
       // Every query reports these counts, or fails because of them.
       let count: Int = root.trees[tree].count
-      defer { if root.trees[tree].count != count { place.changes?.noteAll() } }
+      defer { if root.trees[tree].count != count { access.changes?.noteAll() } }
       Postings.Posting(tree: tree, values: id.first(0), hasNull: false).withKey(id) { key in
-        if tree == wanted { root.trees[tree].insert(key, place.heap) } else { root.trees[tree].remove(key, place.heap) }
+        if tree == wanted {
+          root.trees[tree].insert(key, access.heap)
+        } else {
+          root.trees[tree].remove(key, access.heap)
+        }
       }
     }
   }
@@ -145,9 +149,9 @@ package final class IndexSet: KeyFollower, @unchecked Sendable {
     return Postings(try reader.postings(of: entry, id: id))
   }
 
-  private func replace(_ old: RawPostings, by new: RawPostings, id: RawBytes, at place: DerivedAccess) {
-    guard let root: IndexRoot = editableRoot(place) else { return }
-    let heap: ValueHeap = place.heap
+  private func replace(_ old: RawPostings, by new: RawPostings, id: RawBytes, at access: DerivedAccess) {
+    guard let root: IndexRoot = editableRoot(access) else { return }
+    let heap: ValueHeap = access.heap
     // A bit for each tree whose entries stay.
     var kept: UInt128 = 0
     if !old.bytes.isEmpty, !new.bytes.isEmpty {
@@ -164,7 +168,7 @@ package final class IndexSet: KeyFollower, @unchecked Sendable {
     new.forEach { posting in
       guard kept >> posting.tree & 1 == 0 else { return }
       if isUnique(posting), root.trees[posting.tree].hasKey(withValues: posting.values) {
-        if root.changed.count > 0 { root.noteSuspect(id, heap) } else { logClash(of: posting, id: id, at: place) }
+        if root.changed.count > 0 { root.noteSuspect(id, heap) } else { logClash(of: posting, id: id, at: access) }
       }
       posting.withKey(id) { root.trees[posting.tree].insert($0, heap) }
     }
@@ -172,15 +176,15 @@ package final class IndexSet: KeyFollower, @unchecked Sendable {
     if !new.bytes.isEmpty { root.trees[IndexRoot.documents].insert(new.bytes, heap) }
   }
 
-  func logClash(of posting: Postings.Posting, id: RawBytes, at place: DerivedAccess) {
-    if let clash: String = IndexView(self, place).clash(of: posting, id: id) { keyWarnings.log(clash, at: place) }
+  func logClash(of posting: Postings.Posting, id: RawBytes, at access: DerivedAccess) {
+    if let clash: String = IndexView(self, access).clash(of: posting, id: id) { keyWarnings.log(clash, at: access) }
   }
 
   func isUnique(_ posting: Postings.Posting) -> Bool { layout.isUnique(posting) }
 
-  private func editableRoot(_ place: DerivedAccess) -> IndexRoot? {
-    place.root = place.root.map(place.heap.editable)
-    return place.root.map(IndexRoot.init)
+  private func editableRoot(_ access: DerivedAccess) -> IndexRoot? {
+    access.root = access.root.map(access.heap.editable)
+    return access.root.map(IndexRoot.init)
   }
 }
 
@@ -190,8 +194,8 @@ final class Warnings {
   private static let countMax: Int = 100
   private var known: Set<String> = []
 
-  func log(_ text: String, at place: DerivedAccess) {
+  func log(_ text: String, at access: DerivedAccess) {
     guard known.count < Self.countMax, known.insert(text).inserted else { return }
-    place.log(.warning, text + (known.count < Self.countMax ? "" : " Further warnings of this kind are not logged."))
+    access.log(.warning, text + (known.count < Self.countMax ? "" : " Further warnings of this kind are not logged."))
   }
 }

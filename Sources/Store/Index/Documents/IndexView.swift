@@ -16,9 +16,9 @@ package struct IndexView {
     case snapshot(KeyReader, root: ValueBlock?)
   }
 
-  init(_ set: IndexSet, _ place: DerivedAccess, isSnapshot: Bool = false) {
+  init(_ set: IndexSet, _ access: DerivedAccess, isSnapshot: Bool = false) {
     self.set = set
-    origin = .engine(place, hasLog: !isSnapshot)
+    origin = .engine(access, hasLog: !isSnapshot)
   }
 
   /// The indexes of a schema in a snapshot, for any thread.
@@ -40,14 +40,14 @@ package struct IndexView {
 
   var root: ValueBlock? {
     switch origin {
-    case .engine(let place, _): place.root
+    case .engine(let access, _): access.root
     case .snapshot(_, let root): root
     }
   }
 
   package var keys: KeyReader {
     switch origin {
-    case .engine(let place, _): place.reader
+    case .engine(let access, _): access.reader
     case .snapshot(let keys, _): keys
     }
   }
@@ -62,7 +62,7 @@ package struct IndexView {
   package init?(_ engine: Engine, where fits: (IndexSet) -> Bool) {
     for (number, follower) in engine.derived.followers.enumerated() {
       guard let set: IndexSet = follower as? IndexSet, fits(set) else { continue }
-      self.init(set, engine.derived.place(of: number), isSnapshot: engine.delegate == nil)
+      self.init(set, engine.derived.access(of: number), isSnapshot: engine.delegate == nil)
       return
     }
     return nil
@@ -76,8 +76,8 @@ package struct IndexView {
 
   /// Logs something about a query, once.
   package func warn(_ text: String) {
-    if case .engine(let place, true) = origin {
-      set.queryWarnings.log(text, at: place)
+    if case .engine(let access, true) = origin {
+      set.queryWarnings.log(text, at: access)
     } else {
       notes?.warn(text, about: set)
     }

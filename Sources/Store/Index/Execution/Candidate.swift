@@ -1,6 +1,6 @@
 internal import TernEngine
 
-/// The document that a query is looking at. It gives the value of any indexed field from the cheapest place that has
+/// The document that a query is looking at. It gives the value of any indexed field from the cheapest source that has
 /// it:
 ///
 /// 1. the entry that has led to the document;
@@ -26,13 +26,13 @@ package final class Candidate {
   @exclusivity(unchecked) private var knownFields: FieldValues?
   /// By the position of the field.
   @exclusivity(unchecked) private var learned: [Int: (values: ByteTable, lengths: Set<Int>)] = [:]
-  private let places: [FieldPositions]
+  private let fieldPositions: [FieldPositions]
 
   init(in view: IndexView, _ meter: QueryMeter) {
     self.view = view
     self.meter = meter
     layout = view.set.layout
-    places = view.set.places
+    fieldPositions = view.set.fieldPositions
     let count: Int = view.expiredCount
     hasExpired = count > 0
     expired =
@@ -76,7 +76,7 @@ package final class Candidate {
   /// Whether `hasValue` usually needs no lookup for entries of this tree.
   func isAtHand(_ field: Int, inTree tree: Int) -> Bool {
     field == SortField.id || tree == IndexRoot.documents
-      || !places[field].isArray && places[field].indexes >> (tree - IndexRoot.firstIndex) & 1 == 1
+      || !fieldPositions[field].isArray && fieldPositions[field].indexes >> (tree - IndexRoot.firstIndex) & 1 == 1
   }
 
   /// Whether one of the field's values passes a test. An array's elements may come more than once.
@@ -96,8 +96,8 @@ package final class Candidate {
 
   /// nil if the postings cannot tell.
   private func hasPosting(of field: Int, needsEnd: Bool, where test: (RawBytes) -> Bool) -> Bool? {
-    guard let home: FieldPositions.Home = places[field].home else { return nil }
-    let isArray: Bool = places[field].isArray
+    guard let home: FieldPositions.Home = fieldPositions[field].home else { return nil }
+    let isArray: Bool = fieldPositions[field].isArray
     var result: Bool? = false
     var count: Int = 0
     postings.forEach { posting in

@@ -1,6 +1,6 @@
 internal import TernEngine
 
-/// A plan with the places of its sources in the trees of one moment.
+/// A plan, with the range of ranks that each of its sources covers in the index trees at one moment.
 package struct CountedPlan {
   package let plan: Plan
   /// For each source.

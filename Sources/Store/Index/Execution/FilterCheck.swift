@@ -80,7 +80,7 @@ final class FilterCheck {
     nextReview = 2 * ranges.count
     guard paid >= nextReview else { return }
     nextReview = .max
-    guard let home: FieldPositions.Home = view.set.places[field].home, home.position == 0, home.isComplete,
+    guard let home: FieldPositions.Home = view.set.fieldPositions[field].home, home.position == 0, home.isComplete,
       !ranges.contains(where: \.isLong)
     else { return }
     let tree: Int = IndexRoot.firstIndex + home.index

@@ -1,14 +1,14 @@
 /// Finds the first matches of a query without guessing where they are.
 ///
 /// A plan in the query's order can stop at a full page, but may pass any number of misses first. The narrowest plan has
-/// a known cost, but must be read to its end and sorted. So the ordered plans take turns, and the first to finish wins.
-/// When they have read as many entries as the narrowest plan has, that one does the rest. The cost is therefore at most
-/// that of the best plan, times the number of plans.
+/// a known cost, but must be read to its end and sorted. So the ordered plans run alternately, a step at a time, and
+/// the first to finish wins. When they have read as many entries as the narrowest plan has, that one does the rest. The
+/// cost is therefore at most that of the best plan, times the number of plans.
 package final class PageRace {
   /// Gets an id and a stored value, and returns nil unless that matches.
   package typealias Decoder = (RawBytes, RawBytes) -> (sortKey: [UInt8], decoded: any AnyObject & Sendable)?
 
-  private static let turnEntries: Int = 128
+  private static let entriesPerStep: Int = 128
 
   private let query: IndexQuery
   private let limit: Int
@@ -62,8 +62,8 @@ package final class PageRace {
           let check: FilterCheck = .all(plan.plan.rest, expecting: min(limit, plan.count))
           runs.append((SourceMerge(plan, in: query.view), check, Self.weight(of: plan)))
         }
-        let entries: Int = max(1, min(left, Self.turnEntries) / runs[i].weight)
-        if takeTurn(of: runs[i].merge, runs[i].check, entries: entries, decode) { return true }
+        let entries: Int = max(1, min(left, Self.entriesPerStep) / runs[i].weight)
+        if runStep(of: runs[i].merge, runs[i].check, entries: entries, decode) { return true }
         left -= entries * runs[i].weight
       }
     }
@@ -71,7 +71,7 @@ package final class PageRace {
   }
 
   /// Returns whether the result is complete.
-  private func takeTurn(of merge: SourceMerge, _ check: FilterCheck, entries: Int, _ decode: Decoder) -> Bool {
+  private func runStep(of merge: SourceMerge, _ check: FilterCheck, entries: Int, _ decode: Decoder) -> Bool {
     let candidate: Candidate = query.candidate
     for _ in 0..<entries {
       guard let head: SourceMerge.Head = merge.head, query.meter.spend(QueryMeter.entry) else { return true }

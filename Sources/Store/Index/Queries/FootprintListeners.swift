@@ -27,44 +27,45 @@ package final class FootprintListener: @unchecked Sendable {
   }
 }
 
-/// The watches of one node. A change visits only those that it touches. Used under the node's lock.
+/// The footprint listeners of one node. A change visits only the listeners whose footprints it touches. Used under the
+/// node's lock.
 package final class FootprintListeners {
   private typealias Group = [ObjectIdentifier: FootprintListener]
 
   @exclusivity(unchecked) private var all: Group = [:]
   @exclusivity(unchecked) private var unbounded: Group = [:]
   @exclusivity(unchecked) private var byKey: [UInt64: Group] = [:]
-  /// One for each watched `IndexSet`. Only the footprints keep a replaced set alive, and a later one may get its
-  /// address.
+  /// One element for each `IndexSet` that has listeners. Only the footprints keep a replaced set alive, and a later one
+  /// may get its address.
   @exclusivity(unchecked) private var sets: [(owner: Int, ranges: RangeListeners)] = []
 
   package init() {}
 
   package var isEmpty: Bool { all.isEmpty }
 
-  /// Adds the watch, or replaces its footprint.
-  package func set(_ watch: FootprintListener, _ footprint: ReadFootprint) {
-    remove(watch)
-    let id = ObjectIdentifier(watch)
-    all[id] = watch
-    if footprint.isUnbounded { unbounded[id] = watch }
-    for key in footprint.keys { byKey[key, default: [:]][id] = watch }
-    watch.footprint = footprint
-    watch.nodes = footprint.ranges.map { ranges(of: $0).insert($0.range, inTree: $0.watchedTree, for: watch) }
+  /// Adds the listener, or replaces its footprint.
+  package func set(_ listener: FootprintListener, _ footprint: ReadFootprint) {
+    remove(listener)
+    let id = ObjectIdentifier(listener)
+    all[id] = listener
+    if footprint.isUnbounded { unbounded[id] = listener }
+    for key in footprint.keys { byKey[key, default: [:]][id] = listener }
+    listener.footprint = footprint
+    listener.nodes = footprint.ranges.map { ranges(of: $0).insert($0.range, inTree: $0.observedTree, for: listener) }
   }
 
-  package func remove(_ watch: FootprintListener) {
-    let id = ObjectIdentifier(watch)
+  package func remove(_ listener: FootprintListener) {
+    let id = ObjectIdentifier(listener)
     guard all.removeValue(forKey: id) != nil else { return }
     unbounded[id] = nil
-    for key in watch.footprint.keys {
+    for key in listener.footprint.keys {
       byKey[key]?[id] = nil
       if byKey[key]?.isEmpty == true { byKey[key] = nil }
     }
-    for (read, node) in zip(watch.footprint.ranges, watch.nodes) { ranges(of: read).remove(node) }
+    for (read, node) in zip(listener.footprint.ranges, listener.nodes) { ranges(of: read).remove(node) }
     sets.removeAll { $0.ranges.isEmpty }
-    watch.footprint = ReadFootprint()
-    watch.nodes = []
+    listener.footprint = ReadFootprint()
+    listener.nodes = []
   }
 
   private func ranges(of read: RangeReads.Read) -> RangeListeners {
@@ -76,15 +77,15 @@ package final class FootprintListeners {
 
   package func note(_ changes: ChangeSet) {
     if changes.isUnbounded { return noteAll() }
-    if !unbounded.isEmpty { for watch in unbounded.values { watch.note(nil) } }
+    if !unbounded.isEmpty { for listener in unbounded.values { listener.note(nil) } }
     for key in changes.keys {
       guard let group: Group = byKey[key] else { continue }
-      for watch in group.values { watch.note(nil) }
+      for listener in group.values { listener.note(nil) }
     }
     changes.forEachEntry { owner, bytes in
       for set in sets where set.owner == owner { set.ranges.note(RawPostings(bytes: bytes)) }
     }
   }
 
-  package func noteAll() { for watch in all.values { watch.note(nil) } }
+  package func noteAll() { for listener in all.values { listener.note(nil) } }
 }

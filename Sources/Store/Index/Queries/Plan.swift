@@ -29,7 +29,7 @@ package enum Filter: Sendable {
 
 /// A field of an order.
 package struct SortField: Hashable, Sendable {
-  /// In the place of a field's position.
+  /// Stands for the document's id where the position of a field is expected.
   package static let id: Int = -1
   /// A field that is in no index.
   package static let unindexed: Int = -2

@@ -1,6 +1,6 @@
-/// The watched ranges of an `IndexSet`: an interval tree for each index, so that a change costs O(log n) for n ranges
-/// that it does not touch. The trees are treaps by lower bound, in which each node knows the greatest upper bound below
-/// it.
+/// The ranges of an `IndexSet` that have listeners: an interval tree for each index, so that a change costs O(log n)
+/// for n ranges that it does not touch. The trees are treaps by lower bound, in which each node knows the greatest
+/// upper bound below it.
 final class RangeListeners {
   /// Counting references would be most of the cost of a search.
   typealias Node = UnsafeMutablePointer<Interval>
@@ -32,7 +32,7 @@ final class RangeListeners {
     let upper: Bound
     /// Orders equal bounds.
     let serial: UInt64
-    let watch: Unmanaged<FootprintListener>
+    let listener: Unmanaged<FootprintListener>
     var upperMax: Bound
     var left: Node?
     var right: Node?
@@ -61,8 +61,8 @@ final class RangeListeners {
 
   var isEmpty: Bool { roots.allSatisfy { $0 == nil } }
 
-  /// The caller keeps the watch alive until it has removed the node.
-  func insert(_ range: ByteRange, inTree tree: Int, for watch: FootprintListener) -> Node {
+  /// The caller keeps the listener alive until it has removed the node.
+  func insert(_ range: ByteRange, inTree tree: Int, for listener: FootprintListener) -> Node {
     precondition(roots.indices.contains(tree))
     serial += 1
     let bounds: UnsafeMutableRawBufferPointer = .allocate(
@@ -73,7 +73,7 @@ final class RangeListeners {
     let node: Node = .allocate(capacity: 1)
     node.initialize(
       to: Interval(
-        tree: tree, lower: lower, upper: upper, serial: serial, watch: .passUnretained(watch), upperMax: upper))
+        tree: tree, lower: lower, upper: upper, serial: serial, listener: .passUnretained(listener), upperMax: upper))
     let (before, after): (Node?, Node?) = Self.split(roots[tree], at: node)
     roots[tree] = Self.join(Self.join(before, node), after)
     return node
@@ -104,7 +104,7 @@ final class RangeListeners {
         continue
       }
       if let left: Node = node.pointee.left, key < left.pointee.upperMax { note(id, at: key, below: left) }
-      if key < node.pointee.upper { node.pointee.watch.takeUnretainedValue().note(id) }
+      if key < node.pointee.upper { node.pointee.listener.takeUnretainedValue().note(id) }
       next = node.pointee.right
     }
   }

@@ -18,7 +18,7 @@ package struct ReadFootprint: Equatable, @unchecked Sendable {
     }
     guard !ranges.isEmpty, !changes.entries.isEmpty else { return false }
     let unions: [Int: RangeUnion] = Dictionary(grouping: ranges, by: \.owner).mapValues {
-      RangeUnion($0.map { ($0.watchedTree, $0.range) })
+      RangeUnion($0.map { ($0.observedTree, $0.range) })
     }
     var isTouched: Bool = false
     changes.forEachEntry { owner, bytes in
@@ -32,7 +32,7 @@ package struct ReadFootprint: Equatable, @unchecked Sendable {
 extension RangeReads.Read {
   /// As in `ChangeSet`.
   var owner: Int { Int(bitPattern: ObjectIdentifier(set)) }
-  var watchedTree: Int { tree ?? IndexRoot.documents }
+  var observedTree: Int { tree ?? IndexRoot.documents }
 }
 
 extension RawPostings {

@@ -4,7 +4,8 @@ internal import TernEngine
 /// A node of a `ByteTree`: sorted byte strings in one heap block.
 ///
 /// ```
-/// heap header │ count UInt16 │ prefix length UInt16 │ is leaf UInt8 │ prefix │ entries … →   ← … their ends, UInt16 each
+/// heap header │ count UInt16 │ prefix length UInt16 │ is leaf UInt8 │ prefix │
+/// entries … →   ← … their ends, UInt16 each
 /// ```
 ///
 /// A leaf stores the common prefix of its keys once. An entry of an inner page is a child, the number of keys below it,

@@ -18,7 +18,7 @@ package struct FieldValues: Sendable {
   private var hasNull: Bool = false
   /// Each field that has ended has exactly one value.
   private(set) var hasOneValueEach: Bool = true
-  /// The first field with a NaN, which has no place in an order.
+  /// The first field with a NaN, which cannot be ordered.
   package private(set) var fieldWithNaN: Int?
 
   package init() {}

@@ -38,9 +38,9 @@ extension CodeBuilder {
     }
   }
 
-  private func become(_ e: inout Expression, _ place: Int) {
+  private func become(_ e: inout Expression, _ constantIndex: Int) {
     e.kind = .pending
-    e.a = place
+    e.a = constantIndex
   }
 
   private func write(_ e: inout Expression, _ register: Int) throws(SyntaxError) {
@@ -114,8 +114,8 @@ extension CodeBuilder {
       case .number: .number(unified(e.number).bitPattern)
       default: .text(Int32(e.a))
       }
-    let place = try constant(value)
-    return place < 256 ? place : nil
+    let constantIndex = try constant(value)
+    return constantIndex < 256 ? constantIndex : nil
   }
 
   func store(_ value: inout Expression, to variable: Expression) throws(SyntaxError) {

@@ -44,11 +44,11 @@ final class CodeBuilder {
   @discardableResult
   func emit(_ opcode: Opcode, _ a: Int = 0, _ b: Int = 0, _ c: Int = 0) -> Int { emit(Instruction(opcode, a, b, c)) }
 
-  func instruction(_ place: Int) -> Instruction { Instruction(word: function.code[place]) }
+  func instruction(_ address: Int) -> Instruction { Instruction(word: function.code[address]) }
 
-  func set(_ place: Int, a: Int? = nil, b: Int? = nil, c: Int? = nil) {
-    let old = instruction(place)
-    function.code[place] = Instruction(old.opcode, a ?? old.a, b ?? old.b, c ?? old.c).word
+  func set(_ address: Int, a: Int? = nil, b: Int? = nil, c: Int? = nil) {
+    let old = instruction(address)
+    function.code[address] = Instruction(old.opcode, a ?? old.a, b ?? old.b, c ?? old.c).word
   }
 
   /// -0 and 0 are one constant in a function: the first that it uses.
@@ -98,8 +98,8 @@ final class CodeBuilder {
     list = other
   }
 
-  private func setJump(_ place: Int, to target: Int) {
-    function.code[place] = Instruction(.jump, jump: target - place - 1).word
+  private func setJump(_ address: Int, to target: Int) {
+    function.code[address] = Instruction(.jump, jump: target - address - 1).word
   }
 
   func land(_ list: Int) { land(list, here, register: nil, here) }
@@ -108,9 +108,9 @@ final class CodeBuilder {
   func land(_ list: Int, _ target: Int, register: Int?, _ other: Int) {
     var list = list
     while list != 0 {
-      let place = list - 1
-      list = instruction(place).unsignedJump
-      setJump(place, to: takeValue(place, register) ? target : other)
+      let address = list - 1
+      list = instruction(address).unsignedJump
+      setJump(address, to: takeValue(address, register) ? target : other)
     }
   }
 
@@ -210,12 +210,12 @@ final class CodeBuilder {
     removeLocals(from: 1)
     let flags = (hasCaptured ? 1 : 0) | (function.isVararg ? 2 : 0)
     if flags != 0 {
-      for place in function.code.indices {
-        let old = instruction(place)
+      for address in function.code.indices {
+        let old = instruction(address)
         switch old.opcode {
-        case .return0: function.code[place] = Instruction(.return, 0, 1, flags).word
-        case .return1: function.code[place] = Instruction(.return, old.a, 2, flags).word
-        case .return, .tailCall: set(place, c: flags)
+        case .return0: function.code[address] = Instruction(.return, 0, 1, flags).word
+        case .return1: function.code[address] = Instruction(.return, old.a, 2, flags).word
+        case .return, .tailCall: set(address, c: flags)
         default: break
         }
       }

@@ -3,8 +3,8 @@
 struct Compiler {
   var lexer: Lexer
   var token = Token.eof
-  private var place = 0..<0
-  private var ahead: (token: Token, text: Int32, number: Double, place: Range<Int>)?
+  private var tokenRange = 0..<0
+  private var ahead: (token: Token, text: Int32, number: Double, tokenRange: Range<Int>)?
   var text: Int32 = 0
   var number = 0.0
   var builder: CodeBuilder
@@ -32,25 +32,25 @@ struct Compiler {
   mutating func advance() throws(SyntaxError) {
     builder.line = lexer.line
     if let ahead {
-      (token, text, number, place) = ahead
+      (token, text, number, tokenRange) = ahead
       self.ahead = nil
       return
     }
     token = try lexer.next()
-    (text, number, place) = (lexer.text, lexer.number, lexer.place)
+    (text, number, tokenRange) = (lexer.text, lexer.number, lexer.tokenRange)
   }
 
   mutating func peek() throws(SyntaxError) -> Token {
     if let ahead { return ahead.token }
     let next = try lexer.next()
-    ahead = (next, lexer.text, lexer.number, lexer.place)
+    ahead = (next, lexer.text, lexer.number, lexer.tokenRange)
     return next
   }
 
   func unexpected(_ message: String) -> SyntaxError {
     // The C implementation cannot show a token for a zero byte.
-    if token == .unknown, lexer.isNUL(at: place) { return lexer.fail(message) }
-    return lexer.fail(message, near: token == .eof ? Lexer.end : lexer.text(at: place))
+    if token == .unknown, lexer.isNUL(at: tokenRange) { return lexer.fail(message) }
+    return lexer.fail(message, near: token == .eof ? Lexer.end : lexer.text(at: tokenRange))
   }
 
   mutating func take(_ wanted: Token) throws(SyntaxError) -> Bool {

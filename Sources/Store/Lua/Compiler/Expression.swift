@@ -21,7 +21,7 @@ struct Expression {
   var b = 0
   var number = 0.0
   /// Lists of jumps that leave the expression with a value that is true, or false. 0: none, else the last jump's
-  /// place + 1; each jump names the one before it.
+  /// instruction index + 1; each jump names the one before it.
   var ifTrue = 0
   var ifFalse = 0
 

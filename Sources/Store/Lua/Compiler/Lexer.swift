@@ -58,18 +58,18 @@ struct Lexer {
   }
 
   /// Where the last token lies.
-  var place: Range<Int> { tokenStart..<max(tokenStart, min(at, source.count - 2)) }
-  private var tokenText: [UInt8] { text(at: place) }
+  var tokenRange: Range<Int> { tokenStart..<max(tokenStart, min(at, source.count - 2)) }
+  private var tokenText: [UInt8] { text(at: tokenRange) }
 
   /// A token as the script has it.
-  func text(at place: Range<Int>) -> [UInt8] {
-    if place.count == 1, source[place.lowerBound] < 32 || source[place.lowerBound] == 127 {
-      return Array("char(\(source[place.lowerBound]))".utf8)
+  func text(at tokenRange: Range<Int>) -> [UInt8] {
+    if tokenRange.count == 1, source[tokenRange.lowerBound] < 32 || source[tokenRange.lowerBound] == 127 {
+      return Array("char(\(source[tokenRange.lowerBound]))".utf8)
     }
-    return Array(source[place])
+    return Array(source[tokenRange])
   }
 
-  func isNUL(at place: Range<Int>) -> Bool { place.count == 1 && source[place.lowerBound] == 0 }
+  func isNUL(at tokenRange: Range<Int>) -> Bool { tokenRange.count == 1 && source[tokenRange.lowerBound] == 0 }
 
   static let end = Array("<eof>".utf8)
 

@@ -40,7 +40,7 @@ enum Opcode: UInt8 {
   case forLoop  // the next round, or go on; backward by bx
   case forEach  // R[a + 4] … = R[a](R[a + 1], R[a + 2]), c - 1 results; R[a + 3] is where `next` stands
   case forEachTest  // R[a + 2] = R[a + 4] and the `loop` after it, unless nil
-  case close  // closures' variables from R[a] on get places of their own
+  case close  // closures' variables from R[a] on get storage of their own
   case closure  // R[a] = a closure of child bx
   case vararg  // R[a] … = ...: b - 1 of them, or all
   case getEnvironment, setEnvironment  // as getGlobal and setGlobal, after setfenv; never made by the compiler

@@ -7,11 +7,13 @@ extension LuaInterpreter {
   /// The name of an operand of the instruction at `site`. `register` selects the operand if the value alone is
   /// ambiguous.
   func variableName(of value: Value, _ site: Site, register: Int?) -> VariableName? {
-    guard site.pc != 0, let prototype = runningPrototype(site.r), let place = place(site.pc, prototype) else {
+    guard site.pc != 0, let prototype = runningPrototype(site.r),
+      let instructionIndex = instructionIndex(site.pc, prototype)
+    else {
       return nil
     }
-    if let register { return variableName(register, place, prototype) }
-    let i = instruction(place, prototype)
+    if let register { return variableName(register, instructionIndex, prototype) }
+    let i = instruction(instructionIndex, prototype)
     let operands: [Int]
     switch i.opcode {
     case .getTable, .getField, .getIndex, .getMethod, .length, .negate, .addK, .subtractK, .multiplyK, .divideK,
@@ -22,26 +24,28 @@ extension LuaInterpreter {
     default: operands = []
     }
     for register in operands where site.r[register].isSame(as: value) {
-      return variableName(register, place, prototype)
+      return variableName(register, instructionIndex, prototype)
     }
     return nil
   }
 
   /// The name of the function that the instruction before `pc` has called.
   func calledName(_ pc: UInt32, _ r: Registers) -> VariableName? {
-    guard let prototype = runningPrototype(r), let place = place(pc, prototype) else { return nil }
-    let i = instruction(place, prototype)
+    guard let prototype = runningPrototype(r), let instructionIndex = instructionIndex(pc, prototype) else {
+      return nil
+    }
+    let i = instruction(instructionIndex, prototype)
     guard i.opcode == .call || i.opcode == .tailCall || i.opcode == .forEach else { return nil }
-    return variableName(i.a, place, prototype)
+    return variableName(i.a, instructionIndex, prototype)
   }
 
-  private func place(_ pc: UInt32, _ prototype: Prototype) -> Int? {
-    let place = (pc &- prototype.code) / 4 &- 1
-    return place < prototype.codeCount ? Int(place) : nil
+  private func instructionIndex(_ pc: UInt32, _ prototype: Prototype) -> Int? {
+    let instructionIndex = (pc &- prototype.code) / 4 &- 1
+    return instructionIndex < prototype.codeCount ? Int(instructionIndex) : nil
   }
 
-  private func instruction(_ place: Int, _ prototype: Prototype) -> Instruction {
-    Instruction(word: cage.load(prototype.code + UInt32(truncatingIfNeeded: place) * 4))
+  private func instruction(_ instructionIndex: Int, _ prototype: Prototype) -> Instruction {
+    Instruction(word: cage.load(prototype.code + UInt32(truncatingIfNeeded: instructionIndex) * 4))
   }
 
   private func constantText(_ i: Int, _ prototype: Prototype) -> String {
@@ -50,14 +54,14 @@ extension LuaInterpreter {
     return constant.isString ? String(decoding: cage.string(constant), as: UTF8.self) : "?"
   }
 
-  private func variableName(_ register: Int, _ place: Int, _ prototype: Prototype) -> VariableName? {
+  private func variableName(_ register: Int, _ instructionIndex: Int, _ prototype: Prototype) -> VariableName? {
     for i in 0..<prototype.variableCount {
       let variable: VariableRange = cage.load(prototype.variables + i * UInt32(MemoryLayout<VariableRange>.stride))
-      if variable.register == register, variable.start <= place, place < variable.end {
+      if variable.register == register, variable.start <= instructionIndex, instructionIndex < variable.end {
         return ("local", constantText(Int(variable.name), prototype))
       }
     }
-    guard let source = lastWrite(to: register, before: place, prototype) else { return nil }
+    guard let source = lastWrite(to: register, before: instructionIndex, prototype) else { return nil }
     let i = instruction(source, prototype)
     switch i.opcode {
     case .getGlobal, .getEnvironment: return ("global", constantText(i.bx, prototype))
@@ -71,13 +75,14 @@ extension LuaInterpreter {
     }
   }
 
-  /// The last instruction that wrote a register before `place`, as if all forward jumps were taken that do not pass it.
-  private func lastWrite(to register: Int, before place: Int, _ prototype: Prototype) -> Int? {
+  /// The last instruction that wrote a register before `instructionIndex`, as if all forward jumps were taken that do
+  /// not pass it.
+  private func lastWrite(to register: Int, before instructionIndex: Int, _ prototype: Prototype) -> Int? {
     var last: Int?
     var at = 0
-    while at < place {
+    while at < instructionIndex {
       let i = instruction(at, prototype)
-      if i.opcode == .jump, i.jump > 0, at + 1 + Int(i.jump) <= place {
+      if i.opcode == .jump, i.jump > 0, at + 1 + Int(i.jump) <= instructionIndex {
         at += 1 + Int(i.jump)
         continue
       }

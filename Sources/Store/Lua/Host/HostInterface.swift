@@ -2,18 +2,19 @@
 //
 // A script that takes long can be suspended, so that the host serves others in between:
 //
-//   lua.onPause = { hasTakenTooLong() ? .suspend : .goOn }     asked every 65 536 steps; `.stop` ends the script
-//   try lua.run(script)                                         throws .suspended: the run is interrupted between two instructions
-//   …                                                           others are served; the interpreter must not be used for anything else
-//   try lua.resume()                                            goes on: returns the results, or throws, .suspended again among others
-//   lua.finishRun()                                             as always at the end; before that, it gives the interrupted run up
+//   lua.onPause = { hasTakenTooLong() ? .suspend : .goOn }
+//                          asked every 65 536 steps; `.stop` ends the script
+//   try lua.run(script)    throws .suspended: the run is interrupted between two instructions
+//   …                      other clients are served; the interpreter must not be used for anything else
+//   try lua.resume()       continues the run: returns the results, or throws, possibly .suspended again
+//   lua.finishRun()        ends every run; if the run is still suspended, this abandons it
 //
 // All state is in the interpreter, so another thread may resume it. `resume` runs for 65 536 steps at least before it
 // asks `onPause` again. Within a comparison of table.sort, a function for string.gsub, a metamethod or an xpcall
 // handler a run cannot be interrupted: `onPause` is then asked again every 1024 steps until it can. `stopFlag` and
 // `.stop` work everywhere.
 
-/// A function of the host's: it reads its arguments, places its results with one of the `give` methods, and returns how
+/// A function of the host's: it reads its arguments, stores its results with one of the `give` methods, and returns how
 /// many there are.
 package typealias LuaHostFunction = (inout LuaInterpreter, LuaArguments) throws(LuaError) -> Int
 
@@ -176,7 +177,7 @@ extension LuaInterpreter {
   /// Declares a global that each run sets, such as KEYS. Call this during the setup.
   package mutating func inputName(_ name: String) throws(LuaError) -> LuaInput {
     let key = try internName(name)
-    // Its place is there from the start: setting it needs no memory.
+    // The global's table node is created now, so that setting the global later allocates no memory.
     if cage.findString(cage.table(globals), key) == nil { try setNode(cage.table(globals), key, .none) }
     inputs.append(InputGlobal(name: key))
     return LuaInput(index: inputs.count - 1)

@@ -19,7 +19,7 @@ package struct LuaStateTracker {
 
   package var isUnchanged: Bool { initial != nil && initial == digest() }
 
-  /// Objects never move, so their handles tell them apart. A new string can take the place of a collected one, so its
+  /// Objects never move, so their handles tell them apart. A new string can get the handle of a collected one, so its
   /// bytes count, too.
   private func digest() -> UInt64? {
     var hash: UInt64 = 0
@@ -70,7 +70,7 @@ package struct LuaStateTracker {
 
 extension LuaInterpreter {
   /// Call this between runs. The result is valid as long as the references are.
-  package mutating func watchState(of functions: [LuaReference]) -> LuaStateTracker {
+  package mutating func trackState(of functions: [LuaReference]) -> LuaStateTracker {
     LuaStateTracker(cage, floor: libraryEnd, roots: functions.map { self[$0] })
   }
 }

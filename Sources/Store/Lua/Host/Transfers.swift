@@ -4,9 +4,10 @@
 // The native function throws `.transferred`, which the loop catches. It puts down a frame that remembers the call, and
 // enters the other function:
 //
-//   frames      … | the caller's | the native function's: where to go on, and what it is | the other function's: isBoundary | …
+//   frames      … | the caller's | the native function's: where to go on, and what it is |
+//               the other function's: isBoundary | …
 //
-// A return from the other function, an error or a yield takes the frames back to that place.
+// A return from the other function, an error or a yield takes the frames back to the native function's frame.
 
 /// The request of a native function to the run loop.
 struct Transfer {

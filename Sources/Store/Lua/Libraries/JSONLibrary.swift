@@ -103,7 +103,7 @@ enum JSONLibrary {
       var reader = JSONReader(text, &lua)
       defer { reader.finish(&lua) }
       let value = try reader.document(&lua)
-      // In the argument's place, so that it is not collected.
+      // The value is stored in the argument's register, so that it is not collected.
       a.replace(0, value)
       try lua.payForWork(0, a)
       return lua.give(a, value)

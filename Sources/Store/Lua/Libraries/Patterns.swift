@@ -109,7 +109,7 @@ struct Matcher {
     start = s == text.count ? s + 1 : s
   }
 
-  /// The next place of a byte, or the text's end.
+  /// Returns the index of the next occurrence of `byte` from `start` on, or the text's end if there is none.
   private func find(_ byte: UInt8, from start: Int) -> Int {
     var byte = byte
     let found = tern_find_bytes(text.baseAddress, text.count, start, &byte, 1)

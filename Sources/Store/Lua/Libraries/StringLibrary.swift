@@ -34,7 +34,7 @@ enum StringLibrary {
       return a.give(try repeated(bytes, times, &lua))
     case .stringUpper, .stringLower, .stringReverse: return a.give(try changed(try lua.string(a, 0), function, &lua))
     case .stringFormat: return a.give(try StringFormat.formatted(a, &lua))
-    case .stringFind, .stringMatch: return try StringMatching.find(a, givesPlace: function == .stringFind, &lua)
+    case .stringFind, .stringMatch: return try StringMatching.find(a, returnsPosition: function == .stringFind, &lua)
     case .stringGmatch:
       _ = try lua.string(a, 0)
       _ = try lua.string(a, 1)

@@ -50,20 +50,20 @@ enum StringMatching {
   }
 
   /// string.find and string.match.
-  static func find(_ a: LuaArguments, givesPlace: Bool, _ lua: inout LuaInterpreter) throws(LuaError) -> Int {
+  static func find(_ a: LuaArguments, returnsPosition: Bool, _ lua: inout LuaInterpreter) throws(LuaError) -> Int {
     let text = try lua.string(a, 0)
     let pattern = try lua.string(a, 1)
     let first = a[2].isNil ? 1 : try lua.integer(a, 2)
     let start = min(max(first < 0 ? text.count + first : first - 1, 0), text.count)
     lua.charge(pattern.count)
-    if givesPlace, !a[3].isFalsy || !hasSpecials(pattern) {
+    if returnsPosition, !a[3].isFalsy || !hasSpecials(pattern) {
       try lua.pay(text.count - start, a.above)
       let found = tern_find_bytes(text.baseAddress, text.count, start, pattern.baseAddress, pattern.count)
       return found < 0 ? a.give(.none) : a.give(Value(Double(found + 1)), Value(Double(found + pattern.count)))
     }
     var matcher = makeMatcher(text, pattern, &lua)
     guard let match = try search(&matcher, from: start, a, &lua) else { return a.give(.none) }
-    if !givesPlace { return try giveCaptures(matcher, a.slot, match, whole: true, &lua) }
+    if !returnsPosition { return try giveCaptures(matcher, a.slot, match, whole: true, &lua) }
     let count = try giveCaptures(matcher, a.slot + 2, match, whole: false, &lua)
     return a.give(Value(Double(match.lowerBound + 1)), Value(Double(match.upperBound))) + count
   }

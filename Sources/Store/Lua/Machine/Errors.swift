@@ -140,7 +140,8 @@ extension LuaInterpreter {
     return "\(String(decoding: cage.string(Value(tag: Tag.string, prototype.chunkName)), as: UTF8.self)):\(line): "
   }
 
-  /// The running function `level` levels up: 1 is the one at `pc`. `frame` holds its place, if it is not that one.
+  /// The running function `level` levels up: 1 is the one at `pc`. For higher levels, `frame` is the frame that stores
+  /// the function's `pc`.
   func function(level: Int, _ pc: UInt32, _ r: Registers) -> (
     pc: UInt32, r: Registers, frame: UnsafeMutablePointer<Frame>?
   )? {
@@ -191,7 +192,7 @@ extension LuaInterpreter {
 
   /// The script (by the name given to `compile`) and the line that raised the error which ended the run. For native
   /// functions, the line of their call. Valid until `finishRun`.
-  package var errorPlace: (source: String, line: Int)? {
+  package var errorLocation: (source: String, line: Int)? {
     guard errorOrigin.pc != 0, errorOrigin.function.isClosure else { return nil }
     let prototype: Prototype = cage.load(cage.at(errorOrigin.function.handle, as: Closure.self).pointee.prototype)
     guard let line = line(errorOrigin.pc, prototype) else { return nil }

@@ -1,6 +1,6 @@
 extension LuaInterpreter {
   /// Runs the closure in `slot` with the `count` arguments after it until it returns. The results begin in `slot` and
-  /// end at `top`. `site` is the place of the call.
+  /// end at `top`. `site` identifies the call site.
   ///
   /// Lua calls of any depth take one Swift call. Only calls from Swift code nest: metamethods, sort, gsub.
   @inline(never)

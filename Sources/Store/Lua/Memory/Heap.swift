@@ -1,7 +1,8 @@
 // Objects are cut from a free stretch, one after the other. There are three ways back:
 //
 //   the run ends          everything above the watermark is forgotten at once: one store
-//   it made much garbage  mark and sweep, from a checkpoint; free neighbours become holes, from which objects are cut again
+//   it made much garbage  mark and sweep, from a checkpoint; free neighbours become holes, from which objects
+//                         are cut again
 //   it grew too large     `outOfMemory` ends it
 //
 // Objects never move: a handle stays true as long as the object can be reached. So one survivor can hold the watermark
@@ -57,7 +58,7 @@ extension LuaInterpreter {
   private mutating func allocateElsewhere(_ size: UInt32, _ kind: Kind) throws(LuaError) -> UInt32 {
     if allowance <= 0, !wantsCollection { requestCollection() }
     if size > 1024 {
-      // Large ones look for a place of their own, so that small ones stay together.
+      // A large object looks for a hole of its own, so that small objects stay together.
       var at = takeLargeHole(size)
       if at != 0 {
         allowance -= Int(size)

@@ -115,7 +115,7 @@ struct HashEditor {
     }
     let isNew: Bool
     if view.isTimed {
-      // Moves the triple to the place that its expiry requires.
+      // Moves the triple to the position that its expiry requires.
       isNew = !remove(field)
       insertTriple(field, value, time)
     } else {

@@ -2,10 +2,12 @@
 ///
 /// ```
 /// flat      listpack of field, value
-/// timedFlat listpack of field, value, expiry (ms since 1970, 0: none): those that expire first, soonest first, then the others
+/// timedFlat listpack of field, value, expiry (ms since 1970, 0: none): first the fields that expire,
+///           soonest first, then the others
 /// flatLarge, timedFlatLarge: the same after a long field or value
 /// tree      FieldTable, none of whose entries has an expiry
-/// timedTree FieldTable, whose extra words are: a lower bound of the expiry times, and two of the walk for what is due (`HashEditor`)
+/// timedTree FieldTable, whose extra words are: a lower bound of the expiry times, and two words for the walk
+///           that finds expired fields (`HashEditor`)
 /// ```
 ///
 /// The timed layouts have the codes of layouts of strings and sets.

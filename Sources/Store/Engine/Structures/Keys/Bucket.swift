@@ -10,7 +10,7 @@ internal import CTern
 struct Bucket {
   @inline(__always) static var slots: Int { 9 }
 
-  /// The place of an entry's address.
+  /// The part of a bucket that holds the address of one entry.
   struct Slot {
     /// Two bytes before the address, so that one load within the cache line reads it.
     fileprivate let word: Block

@@ -53,7 +53,8 @@ package enum ValueLayout: UInt8, Sendable {
 ///  6  value length           11 bits  bytes of the value area after the key (8 for integers and pointers)
 ///     header length          5 bits   9, 12 or 20
 ///  8  type | layout | expiry 4 + 3 + 1 bits
-///  9  access                 24 bits  LRU clock (seconds, wraps) or LFU (minutes 16, counter 8); not in members of collections
+///  9  access                 24 bits  LRU clock (seconds, wraps) or LFU (minutes 16, counter 8);
+///                                     not in members of collections
 /// 12  expiry time            Int64, ms since 1970; only with the expiry bit
 ///  .  key
 ///  .  value area

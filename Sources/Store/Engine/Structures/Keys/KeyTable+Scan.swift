@@ -77,9 +77,9 @@ extension KeyTable {
     var draws = Draws(state: seed)
     let tree = self.tree
     guard let root = tree.root else { return nil }
-    // A place in hash order falls into a segment as often as that is wide, so that a segment must be passed over the
-    // more often the fewer entries it has on its width. They are scattered as a Poisson process is: hardly any segment
-    // has more than four and a half deviations above the mean, and is then taken every time.
+    // A random position in hash order hits a segment in proportion to the segment's width. So the fewer entries a
+    // segment has for its width, the more often it must be rejected. Entries are scattered as in a Poisson process:
+    // hardly any segment is more than 4.5 standard deviations above the mean, and such a segment is always accepted.
     for _ in 0..<1024 {
       let position = draws.next()
       let segment = Self.segment(in: root, for: position)
@@ -129,7 +129,7 @@ extension KeyTable {
 
   /// Visits up to `count` neighbouring entries from `position` on, optionally only those with an expiry. Visits up to
   /// `segments` segments. Returns the position to continue from if there were fewer entries; nil if all were found.
-  /// Keys are placed by their hash, so neighbours are as random as single draws. `seed` chooses where to begin in a
+  /// Keys are ordered by their hash, so neighbours are as random as single draws. `seed` chooses where to begin in a
   /// segment: with one slot (1 of 9) of each bucket, so that every entry has the same chance.
   func sample(
     _ count: Int, expiringOnly: Bool, from position: UInt64, seed: UInt64, segments: Int, _ body: (Entry) -> Void

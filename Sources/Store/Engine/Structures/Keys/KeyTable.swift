@@ -133,7 +133,7 @@ struct KeyTable {
 
   // MARK: lookup
 
-  /// The place of an entry's pointer. Valid until the table changes.
+  /// The segment and slot that hold an entry's pointer. Valid until the table changes.
   struct Position {
     let segment: Block
     let slot: Bucket.Slot

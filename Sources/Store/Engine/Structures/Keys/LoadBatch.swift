@@ -112,7 +112,7 @@ package final class LoadBatch: @unchecked Sendable {
     return UnsafeRawBufferPointer(start: storage + start, count: byteCount - start)
   }
 
-  package struct Place: Sendable {
+  package struct KeyMetadata: Sendable {
     package var database: Int
     /// Milliseconds since 1970.
     package var expiry: Int64?
@@ -129,14 +129,14 @@ package final class LoadBatch: @unchecked Sendable {
   }
 
   /// The bytes from `start` on are a name of `nameCount` bytes and its value.
-  package func add(_ form: Form, from start: Int, nameCount: Int, _ place: Place) {
+  package func add(_ form: Form, from start: Int, nameCount: Int, _ metadata: KeyMetadata) {
     guard start >= 0, nameCount >= 0, start + nameCount <= byteCount else { return }
     records.append(
       Record(
         form: form, hash: hash(storage + start, nameCount), nameStart: start, nameCount: nameCount,
-        valueCount: byteCount - start - nameCount, database: place.database, expiry: place.expiry ?? .max,
-        access: place.access,
-        offset: place.offset))
+        valueCount: byteCount - start - nameCount, database: metadata.database, expiry: metadata.expiry ?? .max,
+        access: metadata.access,
+        offset: metadata.offset))
   }
 
   /// Adds a record other than a simple key.

@@ -4,7 +4,8 @@ internal import CTern
 /// block keeps its slot as long as it is there, so that others can refer to it by a number.
 ///
 /// ```
-/// 0 birth UInt32 │ 4 size UInt32 │ 8 names UInt32 │ 12 room UInt32 │ 16 slots ever used UInt32 │ 20 first free slot + 1 UInt32
+/// 0 birth UInt32 │ 4 size UInt32 │ 8 names UInt32 │ 12 room UInt32 │
+/// 16 slots ever used UInt32 │ 20 first free slot + 1 UInt32
 /// 24 slots: room × (Block, or next free slot + 1 shifted by 1, with bit 0 set) │ order: room × UInt32
 /// ```
 ///
@@ -45,7 +46,7 @@ struct NameTable {
 
   // MARK: search
 
-  /// Finds the name's place in the order, and its slot if it exists.
+  /// Finds the name's position in the order, and its slot if it exists.
   func find(_ name: UnsafeRawBufferPointer) -> (index: Int, slot: Int?) {
     var low = 0
     var high = count
@@ -111,7 +112,7 @@ struct NameTable {
   /// The slot that the next `insert` will use.
   var nextSlot: Int { word(20) > 0 ? word(20) - 1 : slotsUsed }
 
-  /// Puts a block with a new name at its place in the order. Returns the table to use from now on. The table must be
+  /// Puts a block with a new name at its position in the order. Returns the table to use from now on. The table must be
   /// writable.
   func insert(_ heap: Heap, _ new: Block, at index: Int) -> NameTable {
     let count = self.count

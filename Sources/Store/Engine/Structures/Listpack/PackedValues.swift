@@ -7,7 +7,7 @@
 package struct PackedValues: Sendable {
   private let hash: ByteHash
   private let limits: EncodingLimits
-  /// The hashes of the elements so far, open addressing, 0 for a free place. Two elements that agree in 64 secret bits
+  /// The hashes of the elements so far, open addressing, 0 for a free slot. Two elements that agree in 64 secret bits
   /// are refused, not confused.
   private var seen = [UInt64](repeating: 0, count: 64)
   private var seenMask = 63

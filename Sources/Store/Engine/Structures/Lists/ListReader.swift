@@ -20,9 +20,9 @@ package struct ListReader {
   /// Whether Redis 7.2 would keep it as one listpack.
   var isSmall: Bool { isFlat || root.isSmall }
 
-  /// The place of an index: the chunk, and the offset in its listpack.
+  /// Finds the element at `index`: the listpack of its chunk, and the element's index in that listpack.
   @inline(__always)
-  func place(_ index: Int) -> (pack: Listpack, index: Int)? {
+  func locate(_ index: Int) -> (pack: Listpack, index: Int)? {
     guard index >= 0 else { return nil }
     if isFlat { return index < flat.count ? (flat, index) : nil }
     let root = self.root
@@ -42,7 +42,7 @@ package struct ListReader {
   /// The element at an index from the head. O(log n), and a walk inside one chunk.
   @inline(__always)
   package func element(at index: Int) -> ListpackElement? {
-    guard let (pack, index) = place(index), let offset = pack.seek(index) else { return nil }
+    guard let (pack, index) = locate(index), let offset = pack.seek(index) else { return nil }
     return pack.element(at: offset)
   }
 

@@ -41,7 +41,7 @@ extension ListValue {
     return filled
   }
 
-  /// The chunk at that end is full: it goes into the tree, and another takes its place.
+  /// The chunk at that end is full: it goes into the tree, and a new chunk replaces it.
   @inline(never)
   private func pushChunk(_ value: ListpackValue, at end: ListEnd, _ root: ListRoot) {
     let chunk = newChunk(value, at: end, isLong: root.treeCount >= 8 && limits.countMax == .max)

@@ -8,7 +8,7 @@ extension ListValue {
   }
 
   /// The chunk that holds `index`, and the index of its first element.
-  private func locate(_ index: Int) -> (place: ChunkPosition, chunk: ListChunk, first: Int)? {
+  private func locate(_ index: Int) -> (chunkPosition: ChunkPosition, chunk: ListChunk, first: Int)? {
     let root = ListRoot(block)
     guard index >= 0, index < root.count else { return nil }
     guard let head = root.head else { return (.tail, root.tail, 0) }
@@ -49,7 +49,9 @@ extension ListValue {
       becomeTree(isSmall: true)
     }
     let root = self.root()
-    guard let (place, chunk, first) = locate(index), let offset = chunk.listpack.seek(index - first) else { return }
+    guard let (chunkPosition, chunk, first) = locate(index), let offset = chunk.listpack.seek(index - first) else {
+      return
+    }
     root.count += change
     let removed = replaces ? chunk.listpack.elementBytes(at: offset) : 0
     let newBytes = chunk.byteCount - removed + value.elementBytes
@@ -58,9 +60,9 @@ extension ListValue {
       let (edited, gap) = chunk.splice(
         heap, at: offset, removing: removed, inserting: value.elementBytes, countChange: change)
       value.write(to: gap)
-      put([edited], at: place, root)
+      put([edited], at: chunkPosition, root)
     } else {
-      put(divided(chunk, at: offset, index - first, removing: removed, value), at: place, root)
+      put(divided(chunk, at: offset, index - first, removing: removed, value), at: chunkPosition, root)
     }
     if replaces { didShrink() }
   }
@@ -105,9 +107,9 @@ extension ListValue {
   }
 
   /// Replaces a chunk, which was discarded or is one of the new ones. The caller updates the root's count.
-  private func put(_ pieces: [ListChunk], at place: ChunkPosition, _ root: ListRoot) {
-    guard let first = pieces.first, let last = pieces.last else { return remove(place, root) }
-    switch place {
+  private func put(_ pieces: [ListChunk], at chunkPosition: ChunkPosition, _ root: ListRoot) {
+    guard let first = pieces.first, let last = pieces.last else { return remove(chunkPosition, root) }
+    switch chunkPosition {
     case .head:
       root.head = first
       for piece in pieces.dropFirst().reversed() {
@@ -132,8 +134,8 @@ extension ListValue {
   }
 
   /// Removes a chunk without elements, whose block was freed.
-  private func remove(_ place: ChunkPosition, _ root: ListRoot) {
-    switch place {
+  private func remove(_ chunkPosition: ChunkPosition, _ root: ListRoot) {
+    switch chunkPosition {
     case .head:
       root.head = ListChunk.create(heap, capacity: 0, growing: .right)
       dropChunk(at: .left, root)
@@ -158,14 +160,14 @@ extension ListValue {
       return found.count
     }
     var index = fromTail ? ListRoot(block).count - 1 : 0
-    while removed < limit, let (place, chunk, first) = locate(index) {
+    while removed < limit, let (chunkPosition, chunk, first) = locate(index) {
       let found = Self.matches(chunk.listpack, base, bytes.count, integer, limit: limit - removed, fromTail: fromTail)
       let left = chunk.count - found.count
       if !found.isEmpty {
         removed += found.count
         let root = self.root()
         root.count -= found.count
-        put(chunk.without(heap, found).map { [$0] } ?? [], at: place, root)
+        put(chunk.without(heap, found).map { [$0] } ?? [], at: chunkPosition, root)
         if left > 0 { joinWithPrevious(first, root) }
       }
       index = fromTail ? first - 1 : first + left
@@ -213,7 +215,9 @@ extension ListValue {
     root.withTree(heap) { tree in
       tree.remove(at: position)
       let joined = ListChunk.joining(heap, a, b)
-      if let place = tree.position(atRank: before.rank) { tree.replace(at: place, with: ListItem(joined)) }
+      if let chunkPosition = tree.position(atRank: before.rank) {
+        tree.replace(at: chunkPosition, with: ListItem(joined))
+      }
     }
   }
 

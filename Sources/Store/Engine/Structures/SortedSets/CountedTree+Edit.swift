@@ -61,7 +61,7 @@ extension CountedTree {
 
   // MARK: insertion
 
-  /// Inserts the item at a place and moves the following ones up. The caller is responsible for the order.
+  /// Inserts the item at a position and moves the following ones up. The caller is responsible for the order.
   mutating func insert(_ item: Item, at position: TreePosition) {
     count &+= 1
     weight &+= item.weight

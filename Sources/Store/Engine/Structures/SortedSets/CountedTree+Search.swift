@@ -14,7 +14,8 @@ struct CountedTreeView<Item: TreeItem> {
 
   // MARK: items
 
-  /// The item at a place, which may be the one after a leaf's last item; nil at the end.
+  /// Returns the item at `position`, or nil at the end of the tree. The position after a leaf's last item gives the
+  /// first item of the next leaf.
   @inline(__always)
   func item(at position: TreePosition) -> Item? {
     guard let leaf = position.leaf.map(Node.init) else { return nil }
@@ -23,7 +24,8 @@ struct CountedTreeView<Item: TreeItem> {
     return leaf.item(settled.indexInLeaf)
   }
 
-  /// The same place, expressed as that of an item and not as one after a leaf's last item; nil at the end.
+  /// Normalizes `position` so that it points at an item, and not after a leaf's last item. Returns nil at the end of
+  /// the tree.
   @inline(__always)
   func settled(_ position: TreePosition) -> TreePosition? {
     guard let leaf = position.leaf.map(Node.init) else { return nil }
@@ -42,7 +44,7 @@ struct CountedTreeView<Item: TreeItem> {
     return position
   }
 
-  /// The place after the last item.
+  /// The position after the last item.
   var end: TreePosition {
     guard var position = last else { return .empty }
     position.path &+= 1
@@ -50,7 +52,7 @@ struct CountedTreeView<Item: TreeItem> {
     return position
   }
 
-  /// The place of the next item, nil at the end.
+  /// The position of the next item, nil at the end.
   @inline(__always)
   func next(_ position: TreePosition) -> TreePosition? {
     guard let position = settled(position), let leaf = position.leaf.map(Node.init) else { return nil }
@@ -60,7 +62,7 @@ struct CountedTreeView<Item: TreeItem> {
     return nextLeaf(position.path, rank: rank)
   }
 
-  /// The place of the item before this one, nil at the beginning.
+  /// The position of the item before this one, nil at the beginning.
   @inline(__always)
   func previous(_ position: TreePosition) -> TreePosition? {
     guard let leaf = position.leaf.map(Node.init) else { return nil }
@@ -71,14 +73,14 @@ struct CountedTreeView<Item: TreeItem> {
 
   @inline(never)
   private func nextLeaf(_ path: UInt64, rank: Int) -> TreePosition? {
-    guard let (node, above) = turn(path, { $0 &+ 1 < $1.count }) else { return nil }
+    guard let (node, above) = branchingNode(path, { $0 &+ 1 < $1.count }) else { return nil }
     let index = TreePosition.index(path, node.level) &+ 1
     return edge(of: node.child(index), path: above | TreePosition.with(index, at: node.level), rank: rank, atEnd: false)
   }
 
   @inline(never)
   private func previousLeaf(_ path: UInt64, rank: Int) -> TreePosition? {
-    guard let (node, above) = turn(path, { index, _ in index > 0 }) else { return nil }
+    guard let (node, above) = branchingNode(path, { index, _ in index > 0 }) else { return nil }
     let index = TreePosition.index(path, node.level) &- 1
     var position = edge(
       of: node.child(index), path: above | TreePosition.with(index, at: node.level), rank: 0, atEnd: true)
@@ -87,7 +89,7 @@ struct CountedTreeView<Item: TreeItem> {
   }
 
   /// The lowest inner node on the path whose index fits, and the path's bits above it.
-  private func turn(_ path: UInt64, _ fits: (Int, Node) -> Bool) -> (node: Node, above: UInt64)? {
+  private func branchingNode(_ path: UInt64, _ fits: (Int, Node) -> Bool) -> (node: Node, above: UInt64)? {
     guard var node = rootNode else { return nil }
     var above: UInt64 = 0
     var found: (Node, UInt64)?
@@ -148,8 +150,8 @@ struct CountedTreeView<Item: TreeItem> {
     return (item, rank &- position.rank)
   }
 
-  /// The place of the first item that is not less. `isLess` tells whether an item precedes the key, and must be true
-  /// for a prefix of the items. Use it for insertions and for functions that take places.
+  /// The position of the first item that is not less. `isLess` tells whether an item precedes the key, and must be true
+  /// for a prefix of the items. Use it for insertions and for functions that take positions.
   @inline(__always)
   func lowerBound(_ isLess: (Item) -> Bool) -> TreePosition {
     guard var node = rootNode else { return .empty }

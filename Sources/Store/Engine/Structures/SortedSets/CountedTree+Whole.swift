@@ -7,19 +7,19 @@ extension CountedTree {
     guard let at = path else { return }
     // The lowest level on which the path can continue; everything below it has been visited.
     var node = Node(root)
-    var turn = -1
+    var branchLevel = -1
     while !node.isLeaf {
       let index = TreePosition.index(at, node.level)
-      if index + 1 < node.count { turn = node.level }
+      if index + 1 < node.count { branchLevel = node.level }
       node = node.child(index)
     }
     for i in 0..<node.count { body(node.item(i)) }
-    discard(Node(root), at, below: turn < 0 ? .max : turn, heap)
-    guard turn > 0 else {
+    discard(Node(root), at, below: branchLevel < 0 ? .max : branchLevel, heap)
+    guard branchLevel > 0 else {
       path = nil
       return
     }
-    let shift = TreePosition.shift(turn)
+    let shift = TreePosition.shift(branchLevel)
     path = ((at >> shift) + 1) << shift
   }
 

@@ -41,13 +41,13 @@ struct CountedTree<Item: TreeItem> {
   @inline(__always) var view: CountedTreeView<Item> { CountedTreeView(root: root, weight: weight) }
 }
 
-/// A place in a tree: that of an item, or the end. Where two leaves meet, the place after the last item of one is that
-/// of the first item of the other. Valid until the tree changes.
+/// The position of an item in a tree, or the end of the tree. The position after the last item of a leaf is equivalent
+/// to the position of the first item of the next leaf. Valid until the tree changes.
 struct TreePosition {
   /// The child's index of every level: 7 bits for the leaf, 6 for each level above.
   var path: UInt64
   var leaf: Block?
-  /// The weight of all items before this place.
+  /// The weight of all items before this position.
   var rank: Int
 
   @inline(__always)
@@ -57,7 +57,7 @@ struct TreePosition {
     self.rank = rank
   }
 
-  /// The place in an empty tree.
+  /// The only position in an empty tree.
   static var empty: TreePosition { TreePosition(path: 0, leaf: nil, rank: 0) }
 
   @inline(__always) var indexInLeaf: Int { Int(path & 0x7f) }
@@ -70,7 +70,7 @@ struct TreePosition {
   @inline(__always) static func with(_ index: Int, at level: Int) -> UInt64 {
     UInt64(truncatingIfNeeded: index) &<< shift(level)
   }
-  /// Whether the path is at index 0 on all levels below `level`: the place is the first of that child.
+  /// Whether the path is at index 0 on all levels below `level`: the position is the first within its child at `level`.
   @inline(__always) static func isFirst(_ path: UInt64, below level: Int) -> Bool {
     path & ((1 &<< shift(level)) &- 1) == 0
   }
@@ -111,7 +111,7 @@ struct TreeNode<Item: TreeItem> {
 
   // MARK: inner nodes
 
-  /// The place of the pointer to a child.
+  /// The address of the pointer to a child.
   @inline(__always) func slot(_ index: Int) -> UnsafeMutableRawPointer { block + (Self.childrenOffset &+ index &* 8) }
   @inline(__always) func child(_ index: Int) -> TreeNode { TreeNode(slot(index).load(as: Block.self)) }
   @inline(__always) func weight(_ index: Int) -> Int {
@@ -143,7 +143,7 @@ struct TreeNode<Item: TreeItem> {
     return total
   }
 
-  /// Moves the elements of one of the node's arrays from `index` on by `distance` places.
+  /// Moves the elements of one of the node's arrays from `index` on by `distance` positions.
   @inline(__always)
   func shift(_ offset: Int, _ stride: Int, from index: Int, by distance: Int) {
     (block + (offset &+ (index &+ distance) &* stride)).copyMemory(

@@ -124,7 +124,7 @@ struct SortedSetEditor {
   }
 
   private mutating func insertFlat(_ member: UnsafeRawBufferPointer, _ score: Double) {
-    let offset = FlatSortedSet(block).place(score, member)
+    let offset = FlatSortedSet(block).insertionOffset(score, member)
     block = ScoreText.withValue(score, in: layout) {
       ListpackBlock(block).inserting(heap, at: offset, ListpackValue(member), $0).block
     }

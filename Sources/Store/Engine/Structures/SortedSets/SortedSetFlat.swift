@@ -30,17 +30,19 @@ struct FlatSortedSet {
     return rank
   }
 
-  /// The place for a member with this score.
-  func place(_ score: Double, _ member: UnsafeRawBufferPointer) -> Int {
+  /// Returns the byte offset in the listpack at which a member with this score belongs.
+  func insertionOffset(_ score: Double, _ member: UnsafeRawBufferPointer) -> Int {
     // Scores are often times, so a new member is often the last. In a short set, looking there first would not pay.
-    if pack.byteCount > 512, let last = pack.last.flatMap(pack.previous), place(score, member, from: last) == pack.end {
+    if pack.byteCount > 512, let last = pack.last.flatMap(pack.previous),
+      insertionOffset(score, member, from: last) == pack.end
+    {
       return pack.end
     }
-    return place(score, member, from: Listpack.headerBytes)
+    return insertionOffset(score, member, from: Listpack.headerBytes)
   }
 
   @inline(never)
-  private func place(_ score: Double, _ member: UnsafeRawBufferPointer, from start: Int) -> Int {
+  private func insertionOffset(_ score: Double, _ member: UnsafeRawBufferPointer, from start: Int) -> Int {
     var offset: Int = start
     while !isEnd(offset) {
       let other = self.score(at: offset)

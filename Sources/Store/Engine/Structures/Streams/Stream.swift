@@ -73,7 +73,7 @@ struct Stream {
 
   // MARK: nodes
 
-  /// A node, and its place among the older ones; nil for the newest.
+  /// A node, and its position in the tree of older nodes. The position is nil for the newest node.
   private typealias Found = (item: StreamView.NodeItem, position: TreePosition?)
 
   /// The node that an entry with this id would be in.

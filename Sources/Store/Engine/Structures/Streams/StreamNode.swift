@@ -2,8 +2,9 @@
 ///
 /// ```
 /// master entry  live │ deleted │ number of fields │ field … │ 0
-/// entry         flags │ ms - master's │ sequence - master's │ value …                              │ elements before this one
-///               flags │ ms - master's │ sequence - master's │ number of fields │ field │ value … │ elements before this one
+/// entry         flags │ ms - master's │ sequence - master's │ value … │ elements before this one
+///               flags │ ms - master's │ sequence - master's │ number of fields │ field │ value … │
+///                 elements before this one
 /// ```
 ///
 /// The first form is for entries with the master's fields. A deleted entry stays where it is, with a flag.

@@ -8,7 +8,8 @@ package enum StreamRecords {
   /// `XADD … IDMP`:
   ///
   /// ```
-  /// "m" │ length of the producer UInt32 │ producer │ length of the message's id UInt32 │ that id │ entry's id, 16 bytes
+  /// "m" │ length of the producer UInt32 │ producer │ length of the message's id UInt32 │ that id │
+  ///       entry's id, 16 bytes
   /// "s" │ seconds UInt32 │ messages UInt32
   /// ```
   ///

@@ -1,6 +1,7 @@
 /// The number of nodes that Redis's radix tree over the master ids would have. The keys are 16 bytes, big-endian. There
-/// is a node for each key, for each place where keys diverge, and for each run of bytes before such a place. XINFO
-/// STREAM reports the number. It is updated as nodes come and go, since counting them all would stall on a long stream.
+/// is a node for each key, for each branch point (where keys diverge), and for each run of bytes before a branch point.
+/// XINFO STREAM reports the number. It is updated as nodes come and go, since counting them all would stall on a long
+/// stream.
 extension StreamView {
   package var radixTreeNodeCount: Int { newest == nil ? 1 : radixNodes }
 
@@ -12,10 +13,10 @@ extension StreamView {
     let right = after?.sharedBytes(with: key) ?? -1
     let depth = max(left, right)
     let own = Self.nodes(at: 16, below: depth)
-    // At a place where three ways part there is a place without this key too.
+    // A branch point with three or more branches exists without this key, too.
     guard depth >= 0, left != right else { return own }
-    /// The other branch at that place: whether keys diverge there without this one, its own depth, and that of the
-    /// place above.
+    /// The first and last key of the other branch at this key's branch point. `above` is the depth of the next branch
+    /// point towards the root.
     let other: (first: StreamID, last: StreamID)
     let above: Int
     if left > right, let before {
@@ -32,12 +33,13 @@ extension StreamView {
       return own
     }
     let below = other.first == other.last ? 16 : other.first.sharedBytes(with: other.last)
-    // The way to the others is divided by the new place.
+    // The new branch point splits the path to the other branch in two.
     return own + Self.nodes(at: depth, below: above) + Self.nodes(at: below, below: depth)
       - Self.nodes(at: below, below: above)
   }
 
-  /// A place's own node, and one for the run of bytes between it and the place above, if there is any.
+  /// Counts one node for the branch point or key at `depth`, and another if a run of bytes lies between it and the
+  /// branch point at the depth `above`.
   private static func nodes(at depth: Int, below above: Int) -> Int { depth > above + 1 ? 2 : 1 }
 
   private func firstMaster(behind isBefore: (StreamID) -> Bool) -> StreamID? {
@@ -55,14 +57,14 @@ extension StreamView {
     return tree.previous(tree.lowerBound { isBefore($0.master) }).flatMap { tree.item(at: $0)?.master }
   }
 
-  /// The same by a walk. For tests.
+  /// Computes `radixTreeNodeCount` by walking the whole stream. For tests.
   func walkedRadixTreeNodeCount() -> Int {
     guard let newest else { return 1 }
-    // Depths of the places where the keys so far part, on the way to the last key.
+    // The depths of the branch points on the path to the last key so far.
     var open: [Int] = []
     var nodes = 0
     var last: StreamID?
-    /// The run of bytes between a place and the one above it.
+    /// Counts the node at `depth`, and the run of bytes between it and the branch point above, if there is such a run.
     func close(_ depth: Int, above: Int) { nodes += depth > above + 1 ? 2 : 1 }
     func add(_ id: StreamID) {
       guard let before = last else {

@@ -159,7 +159,7 @@ package struct StreamCursor {
   private let start: StreamID
   private let end: StreamID
   private let isReverse: Bool
-  /// The place of the node in the tree; nil when it is the newest node.
+  /// The position of the node in the tree; nil when it is the newest node.
   private var position: TreePosition?
   private var node: StreamNode?
   private var at: StreamEntry?

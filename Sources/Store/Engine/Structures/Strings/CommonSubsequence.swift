@@ -44,8 +44,8 @@ struct CommonSubsequence: ~Copyable {
 
   var count: Int { Int(length(a.count, b.count)) }
 
-  /// Calls `byte` with each byte of the subsequence from the last on, with its place in it, and `match` with each run,
-  /// from the last on.
+  /// Calls `byte` with each byte of the subsequence from the last on, with its index in the subsequence, and `match`
+  /// with each run, from the last on.
   func walk(byte: (Int, UInt8) -> Void, match: (Match) -> Void) {
     var i = a.count
     var j = b.count

@@ -1,4 +1,4 @@
-/// A long string whose bytes arrive in parts. They go directly to their final place, so loading needs no second copy.
+/// A long string whose bytes arrive in parts. They go directly to their final memory, so loading needs no second copy.
 /// Memory is reserved for the whole string at once, but the system provides a page only when bytes arrive for it.
 struct LongStringBuilder {
   private let heap: Heap
