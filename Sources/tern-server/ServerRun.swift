@@ -45,7 +45,7 @@ final class ServerRun: @unchecked Sendable {
     Allocator.keepFreedBuffers()
     let host = NodeHost(configuration: configuration, options: options)
     self.host = host
-    host.onMainLoop { CrashReport.watchThisThread() }
+    host.onMainLoop { CrashReport.monitorThisThread() }
     loadUsers(host)
     listen { () throws(ListenError) in try host.start() }
     openConsole(host)

@@ -70,7 +70,7 @@ struct ChangeDecoder {
     let keys = EffectKeys.find(name, words.map(\.array), in: table, database)
     guard !keys.changed.isEmpty || keys.isWhole else { return }
     shadow?.prepare(name, keys.all.map { (words[$0.index], $0.database) }, database)
-    func content(_ place: EffectKeys.Place) -> KeyspaceContent? {
+    func content(_ place: EffectKeys.KeyPosition) -> KeyspaceContent? {
       matches(words[place.index]) ? shadow?.content(words[place.index], place.database) : nil
     }
     let olds = keys.changed.map(content)

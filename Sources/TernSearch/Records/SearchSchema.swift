@@ -114,7 +114,7 @@ struct SearchSchema<Value: SearchableRecord>: RecordSearchFields, @unchecked Sen
       guard let index: SearchIndex = follower as? SearchIndex, case .program(let reader) = index.definition.source,
         type(of: reader) == RecordReader<Value>.self
       else { continue }
-      return (index, engine.derived.place(of: number))
+      return (index, engine.derived.access(of: number))
     }
     return nil
   }

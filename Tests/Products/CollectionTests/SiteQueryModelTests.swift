@@ -141,7 +141,7 @@ extension Node {
   func hasEntry(for key: String, in ranges: [RangeReads.Read]) -> Bool {
     host.withCore { core in
       ranges.contains { read in
-        let union = RangeUnion([(read.watchedTree, read.range)])
+        let union = RangeUnion([(read.observedTree, read.range)])
         return key.withKeyspaceBytes {
           IndexView(core.engine) { $0 === read.set }?.mayHaveEntry(for: $0, in: union) == true
         }

@@ -217,7 +217,7 @@ import Testing
       try #require(pipe(&pair) == 0)
       ends += pair
       #expect(write(pair[1], "x", 1) == 1)
-      #expect(poller.watch(pair[0], for: .reading, insteadOf: []) == 0)
+      #expect(poller.setInterest(pair[0], for: .reading, insteadOf: []) == 0)
     }
     let room = UnsafeMutableBufferPointer<ReadyDescriptor>.allocate(capacity: 3)
     defer { room.deallocate() }
@@ -228,7 +228,7 @@ import Testing
       for event in room[..<count] { seen.insert(event.descriptor) }
     }
     #expect(seen.count == 20)
-    for end in ends { #expect(poller.watch(end, for: [], insteadOf: .reading) == 0) }
+    for end in ends { #expect(poller.setInterest(end, for: [], insteadOf: .reading) == 0) }
     #expect(poller.wait(milliseconds: 0, room) == 0)
   }
 }

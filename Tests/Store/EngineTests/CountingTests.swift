@@ -155,7 +155,7 @@ struct CountingTests {
     let test = TestEngine()
     let value = String(repeating: "v", count: 1_000)
     test.ask("SET k " + value)
-    test.engine.setTurnReplyBytesMax(10_000)
+    test.engine.setTimeSliceReplyBytesMax(10_000)
     let get = RESPCommand.encode("GET", "k")
     var rest = Array(repeatElement(get, count: 100).joined()) + Array("PING\r\nGET k\r\n".utf8)
     var turns = 0

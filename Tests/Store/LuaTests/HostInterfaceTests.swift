@@ -53,7 +53,7 @@ struct HostInterfaceTests {
     #expect(throws: LuaError.raised) { try lua.run(script) }
     let error = lua.errorValue
     #expect(lua.text(lua.getField(error, "err")) == "ERR of the host")
-    #expect(lua.errorPlace?.source == "@user_script" && lua.errorPlace?.line == 3)
+    #expect(lua.errorLocation?.source == "@user_script" && lua.errorLocation?.line == 3)
     lua.finishRun()
     for (text, shown) in [
       ("error()", "nil"), ("error(true)", "true"), ("error(5)", "user_script:1: 5"), ("error(5, 0)", "5"),

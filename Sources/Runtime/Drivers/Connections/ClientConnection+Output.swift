@@ -6,7 +6,7 @@ extension ClientConnection {
   /// Takes replies that were held and may now be sent. The session's newer replies follow them. Called under the lock.
   func takeReleased(_ session: Session, _ core: NodeCore) {
     let bytes = core.takeReleased(of: session)
-    core.engine.noteTurns(reads: 0, writes: 0, bytes: bytes.count)
+    core.engine.noteTimeSlices(reads: 0, writes: 0, bytes: bytes.count)
     taken.raw(bytes)
   }
 

@@ -240,7 +240,7 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
       // Continues when the client has read its replies.
       if isOutputFull || isClosing { return }
       let now: Int64 = host.clock.wallMilliseconds()
-      if now - (began ?? now) >= Engine.Input.turnMilliseconds { return yieldTurn() }
+      if now - (began ?? now) >= Engine.Input.timeSliceMilliseconds { return yieldTurn() }
       began = began ?? now
       // A request that is longer than a batch gets twice the requested space. Otherwise a request with many short
       // arguments would be parsed again for each of them.
@@ -292,7 +292,7 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
   /// answers at once), and must find its replies in order and its state up to date. Returns the number of reply bytes.
   private func endTurn(_ session: Session, _ core: NodeCore) -> Int {
     if session.held != nil { takeReleased(session, core) }
-    let end = session.endTurn(output: taken)
+    let end = session.endTimeSlice(output: taken)
     if end.replyBytes > ConnectionLimits.togetherBytesMax { noteReplies(session, core) }
     neededBytes = end.neededBytes
     if end.isStopped { adopt(session.gates) }

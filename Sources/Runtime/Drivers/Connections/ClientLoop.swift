@@ -36,8 +36,8 @@ final class ClientLoop: @unchecked Sendable {
   /// Counts reads and writes for INFO. Call this under the lock.
   @inline(__always)
   func noteTurns(_ engine: Engine, reads: Int, writes: Int, bytes: Int) {
-    engine.noteTurns(reads: reads, writes: writes, bytes: bytes)
-    if !isMain { engine.noteThreadedTurns(reads: reads, writes: writes) }
+    engine.noteTimeSlices(reads: reads, writes: writes, bytes: bytes)
+    if !isMain { engine.noteThreadedTimeSlices(reads: reads, writes: writes) }
   }
 
   /// On another thread, this returns the totals as of the previous call, since only the loop's own thread can measure

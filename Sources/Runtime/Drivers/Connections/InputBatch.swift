@@ -10,7 +10,7 @@ internal import TernNode
 /// All state is the reactor's thread's, and touched for every read: no access to it overlaps another, which is not
 /// checked at run time.
 final class InputBatch: @unchecked Sendable {
-  /// Bounds a turn of the lock, together with `Engine.Input.turnMilliseconds`.
+  /// Bounds a turn of the lock, together with `Engine.Input.timeSliceMilliseconds`.
   static let bytesMax = 64 << 10
   static let clientsMax = 128
   /// A longer read ends the pass: it is enough work for one turn of the lock, and its client should not wait for

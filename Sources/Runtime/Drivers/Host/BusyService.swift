@@ -176,7 +176,7 @@ extension ClientConnection {
 
   func sendBesideScript(_ session: Session, _ engine: Engine) {
     let bytes = session.reply.count
-    engine.noteTurns(reads: 1, writes: bytes > 0 ? 1 : 0, bytes: bytes)
+    engine.noteTimeSlices(reads: 1, writes: bytes > 0 ? 1 : 0, bytes: bytes)
     if bytes > 0 { send(session.reply) }
     if unsentBytes > 0 { reactor.execute { self.outputKept() } }
     guard session.gates.contains(.closing) else { return }

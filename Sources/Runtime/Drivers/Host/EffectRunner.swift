@@ -218,7 +218,7 @@ package final class EffectRunner: @unchecked Sendable {
     let configuration = host.withCore { $0.configuration }
     host.limits.adopt(configuration)
     peers.updateBusyWatch(host)
-    host.withCore { $0.engine.setTurnReplyBytesMax(host.limits.turnReplyBytes) }
+    host.withCore { $0.engine.setTimeSliceReplyBytesMax(host.limits.turnReplyBytes) }
     if names.contains("tcp-keepalive") {
       for client in host.connections { client.onLoop { $0.setKeepalive() } }
     }

@@ -105,7 +105,7 @@ package final class NodeHost: @unchecked Sendable {
     core.engine.secret = SystemRandomNumberGenerator()
     limits = ConnectionLimits(configuration)
     security = options.encryption.shared ?? HostSecurity(options.tls, isAlwaysNeeded: options.choosesTLSPort)
-    core.engine.setTurnReplyBytesMax(limits.turnReplyBytes)
+    core.engine.setTimeSliceReplyBytesMax(limits.turnReplyBytes)
     for loop in loops {
       loop.reactor.execute { [self] in
         loop.reactor.afterReading = { [unowned self, unowned loop] in loop.batch.run(self, loop) }

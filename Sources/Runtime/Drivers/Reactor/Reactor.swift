@@ -57,7 +57,7 @@ final class Reactor: @unchecked Sendable {
     do throws(SystemError) {
       let pipe: WakePipe = try WakePipe()
       wakePipe = pipe
-      let code: Int32 = self.poller.watch(pipe.reader, for: .reading, insteadOf: [])
+      let code: Int32 = self.poller.setInterest(pipe.reader, for: .reading, insteadOf: [])
       guard code == 0 else { throw SystemError(code) }
       thread = BackgroundThread { self.run() }
       guard thread != nil else { throw SystemError(Errno.again) }
@@ -139,7 +139,7 @@ final class Reactor: @unchecked Sendable {
   }
 
   func watch(_ source: EventSource, for readiness: Readiness, insteadOf former: Readiness) -> Int32 {
-    poller.watch(source.descriptor, for: readiness, insteadOf: former)
+    poller.setInterest(source.descriptor, for: readiness, insteadOf: former)
   }
 
   /// Removes a source that is no longer watched.

@@ -56,7 +56,7 @@ final class Checkpoints {
     let engine: Engine = node.engine
     removeLoaded(engine)
     let source: SnapshotSource = SnapshotSource(engine)
-    guard source.isAtRest else { return }
+    guard source.isQuiescent else { return }
     let end: Int64 = engine.log.endOffset
     pace.note(
       .init(time: node.steadyTime, logEnd: end, usedBytes: engine.usedBytes, retiredBytes: engine.retiredBytes),

@@ -44,7 +44,7 @@ extension RelayFollower {
     guard let quorum: QuorumNode = member.quorum, quorum.usesReadLeases else { return nil }
     let clock: Int64 = steadyTime
     quorum.readLease.noteRead(now: clock)
-    guard clock < quorum.readLease.end, clock - servingSince < Engine.Input.turnMilliseconds else { return nil }
+    guard clock < quorum.readLease.end, clock - servingSince < Engine.Input.timeSliceMilliseconds else { return nil }
     guard let margin: Int64 = quorum.readLease.clockMargin,
       current?.questions.needingPosition.contains(session.id) == false
     else { return nil }

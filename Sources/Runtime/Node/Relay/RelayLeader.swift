@@ -350,7 +350,7 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
 
   /// Executes the proxy's pending commands until one of them blocks or the time slice is used up.
   private func execute(_ proxy: Proxy) {
-    let timeSliceEnd: Int64 = steadyTime + Engine.Input.turnMilliseconds
+    let timeSliceEnd: Int64 = steadyTime + Engine.Input.timeSliceMilliseconds
     while proxy.hasRunnableCommands {
       let consumed: Int = proxy.pendingCommands.withUnsafeBytes {
         engine.execute(proxy.session, $0, now: member.now, isTimed: true)

@@ -30,7 +30,7 @@ extension NodeCore {
   @inline(never)
   func captureWithoutQuorum() {
     guard !offersQuorum else { return }
-    if publisher.isIdle, SnapshotSource(engine).isAtRest { return publisher.changes.passToObserver() }
+    if publisher.isIdle, SnapshotSource(engine).isQuiescent { return publisher.changes.passToObserver() }
     captureSnapshot()
     // Replaced values would otherwise count against the memory limit of the next write.
     if publisher.isPublishing { publisher.releaseReturned() }

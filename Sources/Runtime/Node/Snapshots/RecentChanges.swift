@@ -85,7 +85,7 @@ package final class RecentChanges: NodePart {
   /// Whether the key's present state, in all databases, is committed if the log is up to `offset`. The first call
   /// begins the recording.
   func isCommitted(_ key: ArgumentView, upTo offset: Int64) -> Bool {
-    guard SnapshotSource(engine).isAtRest, engine.derived.changes.pending.isEmpty else { return false }
+    guard SnapshotSource(engine).isQuiescent, engine.derived.changes.pending.isEmpty else { return false }
     wasAsked = true
     if let changedAt: Int64 = keys?[engine.hash(key.bytes, key.count)] { return changedAt <= offset }
     record(until: .min)

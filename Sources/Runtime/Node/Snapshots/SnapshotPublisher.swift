@@ -121,7 +121,7 @@ package final class SnapshotPublisher: NodePart {
   /// - Parameter renews: replaces a snapshot of the same data, which holds memory that was freed after it was taken
   func capture(_ moment: Moment, renews: Bool) {
     let source = SnapshotSource(engine)
-    guard source.isAtRest else { return withdraw() }
+    guard source.isQuiescent else { return withdraw() }
     changes.seal(awaitsCommit: moment.hasQuorum)
     if settleReads() { noteRead(moment) }
     guard unreadCount < Self.unreadMax || liveCount > 0 else { return changes.stopIfUnwanted() }

@@ -42,7 +42,7 @@ extension SimulatedNode {
 
   /// Runs a call of the program, and compares all keys of a follower before and after it.
   func checkingFollowerData<Value>(_ core: NodeCore, _ call: () throws -> Value) rethrows -> Value {
-    guard let position = ObservedData.Position(ofFollower: core), SnapshotSource(core.engine).isAtRest else {
+    guard let position = ObservedData.Position(ofFollower: core), SnapshotSource(core.engine).isQuiescent else {
       return try call()
     }
     let before: Snapshot = core.engine.takeSnapshot()
