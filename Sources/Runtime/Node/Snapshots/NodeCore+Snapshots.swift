@@ -35,7 +35,7 @@ extension NodeCore {
   @inline(never)
   func captureWithoutQuorum() {
     guard !offersQuorum else { return }
-    if publisher.isIdle, SnapshotSource(engine).isAtRest { return publisher.changes.passToObserver() }
+    if publisher.isIdle, SnapshotSource(engine).isQuiescent { return publisher.changes.passToObserver() }
     captureSnapshot()
     // Free old snapshots now. Otherwise the overwritten values that they hold would count against the memory limit at
     // the next write.

@@ -95,7 +95,7 @@ package final class RecentChanges: NodePart {
   /// Whether the key's last change, in any database, is known to be committed, given that the log is committed up to
   /// `offset`. The first call starts the recording and returns false.
   func isCommitted(_ key: ArgumentView, upTo offset: Int64) -> Bool {
-    guard SnapshotSource(engine).isAtRest, engine.derived.changes.pending.isEmpty else { return false }
+    guard SnapshotSource(engine).isQuiescent, engine.derived.changes.pending.isEmpty else { return false }
     wasAsked = true
     if let changedAt: Int64 = keys?[engine.hash(key.bytes, key.count)] { return changedAt <= offset }
     record(until: .min)
