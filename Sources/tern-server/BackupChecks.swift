@@ -8,11 +8,11 @@ import TernNode
 enum BackupChecks {
   static func list(_ arguments: [String]) -> Int32 {
     report { () throws(BackupError) in
-      guard arguments.count == 1, let place = arguments.first else {
+      guard arguments.count == 1, let location = arguments.first else {
         throw BackupError("Usage: tern-server --restore-list FOLDER")
       }
-      let lines: [String] = try BackupRunner(try store(at: place)).surveyPeriods().periodLines
-      guard !lines.isEmpty else { throw BackupError("There is no complete backup in \(place)") }
+      let lines: [String] = try BackupRunner(try store(at: location)).surveyPeriods().periodLines
+      guard !lines.isEmpty else { throw BackupError("There is no complete backup in \(location)") }
       lines.forEach(say)
     }
   }
@@ -31,10 +31,10 @@ enum BackupChecks {
     }
   }
 
-  static func store(at place: String) throws(BackupError) -> any ObjectStore {
+  static func store(at location: String) throws(BackupError) -> any ObjectStore {
     let temporary: String = CurrentProcess.variable("TMPDIR") ?? "/tmp"
-    if let remote = RcloneStore(place, PosixFileSystem(), temporaryDirectory: temporary) { return remote }
-    return try FolderStore(PosixFileSystem(), typed: place, relativeTo: ".")
+    if let remote = RcloneStore(location, PosixFileSystem(), temporaryDirectory: temporary) { return remote }
+    return try FolderStore(PosixFileSystem(), typed: location, relativeTo: ".")
   }
 
   private static func report(_ body: () throws(BackupError) -> Void) -> Int32 {

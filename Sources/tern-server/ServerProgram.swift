@@ -35,7 +35,7 @@ enum ServerProgram {
     switch launch.mode {
     case .server, .sentinel:
       let supervisor = Supervisor(launch.configuration.supervised)
-      // A supervisor watches the process that it started.
+      // A supervisor monitors the process that it started, so a supervised server must not detach.
       if supervisor.kind == .none { Daemon.detachIfAsked(launch, arguments) }
       let run = ServerRun(launch, environment, supervisor, arguments)
       if launch.mode == .sentinel { run.runSentinel() } else { run.run() }

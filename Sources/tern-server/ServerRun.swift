@@ -106,9 +106,11 @@ final class ServerRun: @unchecked Sendable {
         isExecutable: { SentinelHost.isExecutable($0) })
     } catch {
       let line = launch.sentinelLines.first { $0.number == error.lineNumber }
-      let place = line.map { ConfigurationError.Line(number: $0.number, text: $0.text, includedFrom: $0.includedFrom) }
+      let errorLine = line.map {
+        ConfigurationError.Line(number: $0.number, text: $0.text, includedFrom: $0.includedFrom)
+      }
       ProcessLog.write(
-        ConfigurationError(.fatal(line: place, reason: error.reason), product: environment.product).description,
+        ConfigurationError(.fatal(line: errorLine, reason: error.reason), product: environment.product).description,
         to: Descriptor.standardError)
       CurrentProcess.exit(1)
     }

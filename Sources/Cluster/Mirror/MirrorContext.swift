@@ -10,8 +10,9 @@ final class MirrorContext: @unchecked Sendable {
   let pool: ServerPool
   var status: MirrorStatus = MirrorStatus()
   private(set) var targetKeys: TargetKeys = TargetKeys()
-  /// Otherwise records are copied like any other key, and the first client moves them into their buckets.
-  var placesRecords: Bool = true
+  /// Whether the mirror writes records into their buckets. If false, records are copied like any other key, and the
+  /// first client moves them into their buckets.
+  var putsRecordsInBuckets: Bool = true
   var knownServers: KnownServers = KnownServers()
   /// The `maxmemory_policy` of each server.
   private var policies: [ServerAddress: String] = [:]
@@ -42,7 +43,8 @@ final class MirrorContext: @unchecked Sendable {
   @discardableResult
   func reviewCollections() -> Bool {
     let former: String = targetKeys.signature
-    targetKeys = placesRecords ? withCore { TargetKeys($0.engine, isRedisCluster: isRedisCluster) } : TargetKeys()
+    targetKeys =
+      putsRecordsInBuckets ? withCore { TargetKeys($0.engine, isRedisCluster: isRedisCluster) } : TargetKeys()
     return targetKeys.signature != former
   }
 
@@ -86,7 +88,7 @@ final class MirrorContext: @unchecked Sendable {
       core.program.isTargetUnsharded = pool.map.map { !$0.isRedisCluster }
       core.mirror = status
     }
-    // Problems that take turns must not fill the log.
+    // The time limit keeps problems that alternate with each other from filling the log.
     guard let problem = status.problem, problem != loggedProblem, now >= nextLog else { return }
     log(.warning, problem)
     loggedProblem = problem

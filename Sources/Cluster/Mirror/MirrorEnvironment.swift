@@ -18,8 +18,8 @@ package protocol MirrorEnvironment: Sendable {
   /// Reads the log from the append-only file. Returns no bytes if the file is briefly behind, and nil if it does not
   /// reach back.
   func readLogFile(from offset: Int64, limit: Int) -> [UInt8]?
-  /// Writes the node's data to a file. The completion runs on the mirror's thread, and takes the file's place; nil if
-  /// there are no files.
+  /// Writes the node's data to a file. The completion runs on the mirror's thread, and receives the file's location, or
+  /// nil if the node keeps no files.
   func saveSnapshot(_ completion: @escaping @Sendable (Result<String?, ServerFailure>) -> Void)
   func log(_ level: LogLevel, _ text: String)
 }

@@ -75,7 +75,7 @@ package final class MirrorMachine: @unchecked Sendable {
     if case .stopped = state { return }
     context.pool.network.schedule(inMilliseconds: Self.tickMilliseconds) { self.tick() }
     let (leads, hasSwitched) = context.withCore {
-      ($0.leaderPlace == .here && $0.loading == nil, $0.engine.relocation != nil)
+      ($0.leaderAddress == .here && $0.loading == nil, $0.engine.relocation != nil)
     }
     switch state {
     case _ where !leads:

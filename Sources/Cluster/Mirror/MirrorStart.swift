@@ -133,7 +133,7 @@ final class MirrorStart: @unchecked Sendable {
         target.unknown.insert(words[0])
       }
       target.takesPayloads = target.knowsPayloads && !context.status.forbidden.contains("RESTORE")
-      context.placesRecords = target.knowsPayloads && !context.status.forbidden.contains("EVAL")
+      context.putsRecordsInBuckets = target.knowsPayloads && !context.status.forbidden.contains("EVAL")
       context.reviewCollections()
       begin(target, checkpointAt: server)
     }

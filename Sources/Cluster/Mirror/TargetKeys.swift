@@ -124,9 +124,9 @@ struct TargetKeys {
     switch role {
     case .plain: return .value(entry)
     case .source(let placement): return .value(Self.record(in: entry, placement) == nil ? entry : nil)
-    case .record(let place):
-      guard let record: PlacedRecord = Self.record(in: entry, place.placement), record.bucket == place.bucket else {
-        return entry != nil && !place.placement.isSpread ? .value(entry) : .record(place, nil)
+    case .record(let named):
+      guard let record: PlacedRecord = Self.record(in: entry, named.placement), record.bucket == named.bucket else {
+        return entry != nil && !named.placement.isSpread ? .value(entry) : .record(named, nil)
       }
       return .record(record, entry)
     case .claim(let placement, _, _):

@@ -1,13 +1,18 @@
 import TernWire
 
-/// Runs a cluster from inside one of its instances, without I/O: finds the others, founds the cluster, holds elections,
-/// and keeps the voters complete.
+/// Manages a cluster from inside one of its instances: finds the other instances, founds the cluster, holds elections,
+/// and replaces voters that are missing. It is a state machine without I/O, and the node's lock guards it.
+///
+/// An *instance* is a process that takes part in the cluster, whether it votes or not. An *epoch* is the number of a
+/// leadership, and a member's *promise* is the highest epoch that it has agreed to. Times are milliseconds of the
+/// `RunningClock`, unless a comment says otherwise.
 ///
 /// Instances send each other nothing but their `PeerStatus`, periodically and after each change. A campaign, a vote and
-/// a winner are parts of a status, so a lost or repeated message needs no handling. Each `step` decides from the
-/// latest statuses alone.
+/// an election's winner are all fields of a status, so a lost or repeated message needs no special handling. Each
+/// `step` decides from the latest statuses alone.
 ///
-/// The coordinator decides when to act. What is safe is decided by the node's `QuorumMachine` and by `Election`.
+/// The coordinator only decides when to act. The node's `QuorumMachine` and `Election` decide whether an action is
+/// safe.
 ///
 /// A failover by the members takes five steps. `step` drives the first four, whose files are in `Elections`.
 ///
@@ -23,14 +28,15 @@ import TernWire
 /// 5. The sentinel tells clients about the new leader (`Sentinel/Members/SentinelCore+GroupView.swift`).
 package struct Coordinator: Sendable {
   package var settings: CoordinatorSettings
-  /// Why there is no leader, or why this instance does not take part.
+  /// The reason why the cluster has no leader, or why this instance does not take part in it; nil if the latest step
+  /// found no such reason.
   package internal(set) var wait: String?
   var clock: RunningClock = RunningClock()
   var local: LocalState
-  /// The status that this instance sends to the others.
+  /// The status that this instance sends to the other instances.
   var own: PeerStatus
   var table: PeerTable = PeerTable()
-  /// The instances of this cluster that answer, without this one.
+  /// The other instances of this cluster that currently answer.
   var present: [Peer] = []
   var placement: Placement = Placement()
   var monitor: LeaderMonitor = LeaderMonitor()
@@ -38,12 +44,15 @@ package struct Coordinator: Sendable {
   var founding: Founding = Founding()
   var upkeep: Upkeep = Upkeep()
   var catchUp: CatchUp = CatchUp()
-  /// When this instance was asked to stop.
+  /// When this instance was asked to stop, or nil if it is not leaving the cluster.
   var leavingSince: Int64?
+  /// This instance's status as it was last published, without its constantly changing parts, and the view of the group
+  /// that was last announced to the sentinel. Both are kept to detect changes.
   var published: (status: PeerStatus?, view: GroupView?)
+  /// The actions that the next return from `step` hands to the caller.
   var actions: [CoordinatorAction] = []
 
-  /// - Parameter run: differs for each start of a process
+  /// - Parameter run: An id that differs for each start of a process, so that other instances can recognize a restart.
   package init(_ settings: CoordinatorSettings, run: String, _ local: LocalState) {
     self.settings = settings
     self.local = local
@@ -64,19 +73,23 @@ package struct Coordinator: Sendable {
   /// for slow links.
   var leaderSilenceTimeout: Int64 { baseLeaderSilenceTimeout + 2 * roundTrip }
   var state: MemberState { local.state }
+  /// Whether the members are found by discovery, rather than given as a fixed list.
   var discovers: Bool { settings.instance.size > 0 }
-  /// A longer time between two steps is a pause of the process.
+  /// The longest normal interval between two steps, in milliseconds. A longer interval means that the process was
+  /// paused.
   var gapMax: Int64 { max(250, baseLeaderSilenceTimeout / 4) }
 
-  /// Call this after each event, and again after the actions have been performed, until it returns none.
+  /// Decides what to do next, from the node's state and the latest statuses of the other instances. Call this method
+  /// after each event, and again after performing the returned actions, until it returns no actions.
   ///
-  /// - Parameter time: milliseconds of a monotonic clock
+  /// - Parameter time: The current time, in milliseconds of a monotonic clock.
   package mutating func step(_ local: LocalState, at time: Int64) -> [CoordinatorAction] {
     clock.advance(to: time, gapMax: gapMax)
     notePromise(local.state)
     self.local = local
     own.state = local.state
-    // The others can still log in here, so their doctors learn the cause from this status.
+    // Without `masterauth`, this instance cannot log in to the other instances. They can still log in here and read
+    // this status, so their `TERN DOCTOR` reports can name the cause.
     if !state.isWorking, state.defect == nil, lacksMasterauth { own.state.defect = LoginRefusal.masterauthDefect }
     own.instance = settings.instance
     if !own.instance.votes { own.instance.size = 0 }
@@ -93,7 +106,8 @@ package struct Coordinator: Sendable {
     reviewCatchUp()
     let before: Int = actions.count
     decide()
-    // Otherwise the status is about to change, and a campaign would be seen before its candidate has stood down.
+    // Publish only if `decide` has ordered nothing, because its actions are about to change the status. Other instances
+    // could otherwise see a campaign before its candidate has stopped leading or following.
     if actions.count == before { publish() }
     defer { actions = [] }
     return actions
@@ -120,8 +134,11 @@ package struct Coordinator: Sendable {
     return isUrgent ? 10 : min(100, max(10, leaderSilenceTimeout / 8))
   }
 
-  /// false while a voter of a fixed list is of an earlier release, or has left the epochs (rule 11). The sentinels
-  /// decide then. With discovery, only a member of an earlier release can leave the epochs, and the others go on.
+  /// Whether the members hold the elections themselves, rather than the sentinels.
+  ///
+  /// With a fixed list of members, the value is false while a voter runs an earlier release or has stopped using epochs
+  /// (rule 11). With discovery it is always true: only a member of an earlier release can stop using epochs, and the
+  /// other members continue without that member.
   package var membersElect: Bool {
     if discovers { return true }
     guard state.role != .mixed, !present.contains(where: { $0.status.state.role == .mixed && $0.status.instance.votes })
@@ -134,16 +151,19 @@ package struct Coordinator: Sendable {
   mutating func log(_ level: LogLevel, _ text: String) { actions.append(.log(level, text)) }
 }
 
-/// Counts only the time in which the process has run. After a pause of the process or its machine, the silence of
-/// others proves nothing.
+/// A clock in milliseconds that counts only the time during which the process has been running. A paused process or
+/// machine receives no messages, so counting the pause would make healthy instances appear to have failed.
 struct RunningClock: Sendable {
   private(set) var now: Int64 = 0
-  /// The end of the latest pause.
+  /// The value of `now` when the latest pause of the process ended.
   private(set) var resumedAt: Int64 = 0
+  /// The reading of the monotonic clock at the latest `advance`.
   private var latest: Int64?
 
+  /// Returns the milliseconds between the latest `advance` and `time`, which is a reading of the monotonic clock.
   func gap(until time: Int64) -> Int64 { max(0, time - (latest ?? time)) }
 
+  /// Adds the time since the previous call to `now`, but at most `gapMax` milliseconds. A longer gap is a pause.
   mutating func advance(to time: Int64, gapMax: Int64) {
     now += min(gap(until: time), gapMax)
     if gap(until: time) > gapMax { resumedAt = now }

@@ -2,14 +2,14 @@
 @usableFromInline package protocol CoveredCase: CaseIterable, Hashable, Sendable {}
 
 #if TERN_PLANTED_BUGS
-  /// Passes `point` to the listener of `Coverage.watch`.
+  /// Passes `point` to the listener of `Coverage.observe`.
   package func reach(_ point: some CoveredCase) { Coverage.listener.get()?.note(point) }
 #else
   @inlinable @inline(__always) package func reach(_ point: some CoveredCase) {}
 #endif
 
 package enum Coverage {
-  /// Only the thread that calls `watch` uses it.
+  /// Only the thread that calls `observe` uses the listener.
   fileprivate struct Listener: @unchecked Sendable {
     let note: (any CoveredCase) -> Void
   }
@@ -17,7 +17,8 @@ package enum Coverage {
   fileprivate static let listener: TaskLocal<Listener?> = TaskLocal(wrappedValue: nil)
 
   /// Runs `body`, and calls `note` each time that it reaches a case.
-  package static func watch<Result>(_ note: @escaping (any CoveredCase) -> Void, during body: () -> Result) -> Result {
+  package static func observe<Result>(_ note: @escaping (any CoveredCase) -> Void, during body: () -> Result) -> Result
+  {
     listener.withValue(Listener(note: note), operation: body)
   }
 }

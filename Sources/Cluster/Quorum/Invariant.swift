@@ -18,7 +18,7 @@ internal import Synchronization
 /// Reports violated invariants to the simulator and to tests. Without a listener, as in a user's debug build, a
 /// violation has no effect.
 package enum Invariants {
-  /// Unless its closure is `Sendable`, only the thread that calls `watch` uses it.
+  /// Unless its closure is `Sendable`, only the thread that calls `observe` uses the listener.
   fileprivate struct Listener: @unchecked Sendable {
     let note: (StaticString) -> Void
   }
@@ -28,12 +28,13 @@ package enum Invariants {
   fileprivate static let processListener: Mutex<Listener?> = Mutex(nil)
 
   /// Runs `body`, and calls `note` for each invariant that it violates.
-  package static func watch<Result>(_ note: @escaping (StaticString) -> Void, during body: () -> Result) -> Result {
+  package static func observe<Result>(_ note: @escaping (StaticString) -> Void, during body: () -> Result) -> Result {
     listener.withValue(Listener(note: note), operation: body)
   }
 
-  /// Calls `note` for the violations on any thread that no `watch` covers. Only the first call has an effect.
-  package static func watchProcess(_ note: @escaping @Sendable (StaticString) -> Void) {
+  /// Calls `note` for the violations on any thread that is not inside a call of `observe`. Only the first call has an
+  /// effect.
+  package static func observeProcess(_ note: @escaping @Sendable (StaticString) -> Void) {
     processListener.withLock { if $0 == nil { $0 = Listener(note: note) } }
   }
 }

@@ -5,7 +5,7 @@ internal import TernReplication
 /// Passes the configuration on to the parts of the node, and derives the engine's gates from it and from the node's
 /// state.
 extension NodeCore {
-  /// Copies every setting to the place that uses it. Called at the start and after CONFIG SET.
+  /// Copies every setting to the component that uses it. Called at the start and after CONFIG SET.
   func applySettings() {
     configuration.apply(to: engine, isReplica: isReplica, offersQuorum: quorum != nil)
     engine.derived.checks.enforceRules(configuration.ternRecordRules, in: engine)

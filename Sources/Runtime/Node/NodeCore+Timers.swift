@@ -102,7 +102,7 @@ extension NodeCore {
     advanceRejoining()
     if let quorum { syncs.rejoining.checkpoints.tick(self, quorum) }
     users?.tick()
-    watchBackup()
+    checkBackupProgress()
     trimLog()
     reviewSafeStart()
     updateGates()

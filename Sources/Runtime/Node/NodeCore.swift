@@ -26,7 +26,7 @@ package final class NodeCore {
   let housekeeping: Housekeeping
   let clientLimit: ClientLimit
 
-  // The place among other nodes.
+  // The node's relation to other nodes.
   /// Only `enter` changes it.
   package private(set) var role = NodeRole.primary
   package internal(set) var history: ReplicationHistory

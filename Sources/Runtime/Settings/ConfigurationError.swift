@@ -1,4 +1,4 @@
-/// Why a value is invalid, in redis-server's words. The caller adds the place.
+/// Why a value is invalid, in redis-server's words. The caller adds where the value was given.
 package struct ConfigurationReason: Error, Equatable, Sendable, CustomStringConvertible {
   package let description: String
 

@@ -1,7 +1,16 @@
 import TernWire
 
-/// Parses a configuration as redis-server does: line by line, the last value wins, and included files are parsed in
-/// place.
+/// Parses a configuration as redis-server does: line by line, the last value wins, and an included file is parsed at
+/// the position of its `include` line.
+///
+/// A line of redis.conf passes through five steps.
+///
+/// 1. The parser splits the file into lines, and each line into arguments (this file).
+/// 2. The parser looks up the line's directive in the table of all directives (`DirectiveTable.swift`). The table's
+///    entry checks the value and assigns it.
+/// 3. The value is stored in a property of `Configuration` (`Configuration.swift`).
+/// 4. The node applies the value when it starts, and again after `CONFIG SET` (`NodeCore+Settings.swift`).
+/// 5. `CONFIG REWRITE` writes the current value back to the file (`ConfigurationRewrite.swift`).
 package struct ConfigurationParser {
   /// A `sentinel …` line, which the Sentinel module interprets.
   package struct SentinelLine: Equatable, Sendable {
@@ -65,8 +74,8 @@ package struct ConfigurationParser {
         switch error {
         case .nested(let error): throw error
         case .reason(let reason):
-          let place = ConfigurationError.Line(number: number, text: line, includedFrom: file)
-          throw ConfigurationError(.fatal(line: place, reason: reason), product: environment.product)
+          let errorLine = ConfigurationError.Line(number: number, text: line, includedFrom: file)
+          throw ConfigurationError(.fatal(line: errorLine, reason: reason), product: environment.product)
         }
       }
     }

@@ -22,8 +22,8 @@ package struct ConfigurationRewrite: Sendable {
   private static let fileOnly: Set<String> = ["include", "rename-command", "user", "loadmodule", "sentinel"]
 
   private var lines: [[UInt8]] = []
-  /// The lines of each option that were not replaced yet, in order.
-  private var places: [String: ArraySlice<Int>] = [:]
+  /// For each option, the indices in `lines` of its lines that have not been replaced yet, in order.
+  private var lineIndices: [String: ArraySlice<Int>] = [:]
   /// By line: names of directives that later versions of Redis use. The file keeps them.
   private var newerNames: [Int: [UInt8]] = [:]
   private var hasSignature = false
@@ -67,7 +67,9 @@ package struct ConfigurationRewrite: Sendable {
 
   // MARK: included files
 
-  package static func includesFiles(_ text: [UInt8]) -> Bool { ConfigurationRewrite(text).places["include"] != nil }
+  package static func includesFiles(_ text: [UInt8]) -> Bool {
+    ConfigurationRewrite(text).lineIndices["include"] != nil
+  }
 
   /// The directives that `loaded` has other values for, each with one line that sets the value of `configuration`
   /// whatever came before.
@@ -111,7 +113,7 @@ package struct ConfigurationRewrite: Sendable {
         continue
       }
       if let option = Self.option(of: line) {
-        places[option, default: []].append(lines.count)
+        lineIndices[option, default: []].append(lines.count)
         let name = line.prefix { $0 != 0x20 && $0 != 9 }
         if Directive.newerNames[Directive.lowercased(name)] != nil { newerNames[lines.count] = Array(name) }
         lines.append(line)
@@ -134,8 +136,8 @@ package struct ConfigurationRewrite: Sendable {
 
   private mutating func replace(_ option: String, with new: [RewriteLine]) {
     for line in new {
-      if let place = places[option]?.popFirst() {
-        lines[place] = newerNames[place].map { $0 + line.text.drop { $0 != 0x20 } } ?? line.text
+      if let index = lineIndices[option]?.popFirst() {
+        lines[index] = newerNames[index].map { $0 + line.text.drop { $0 != 0x20 } } ?? line.text
       } else if line.isForced {
         if !hasSignature {
           lines.append(Array(Self.signature.utf8))
@@ -144,8 +146,8 @@ package struct ConfigurationRewrite: Sendable {
         lines.append(line.text)
       }
     }
-    for place in places[option] ?? [] { lines[place] = [] }
-    places[option] = nil
+    for index in lineIndices[option] ?? [] { lines[index] = [] }
+    lineIndices[option] = nil
   }
 
   private var text: [UInt8] {

@@ -95,16 +95,16 @@ extension Directive {
     _ name: String, _ path: any SettingPath<Int>, _ range: ClosedRange<Int128>,
     in notation: IntegerRule.Notation = .decimal, aliases: [String] = [], _ traits: Traits = []
   ) -> Directive {
-    let place: Place<Int128> = Place(path).converted({ Int128($0) }, { Int(clamping: $0) })
-    return integer(name, place, IntegerRule(range: range, notation: notation), aliases, traits, isIgnored: false)
+    let accessor: Accessor<Int128> = Accessor(path).converted({ Int128($0) }, { Int(clamping: $0) })
+    return integer(name, accessor, IntegerRule(range: range, notation: notation), aliases, traits, isIgnored: false)
   }
 
   static func integer(
     _ name: String, _ path: any SettingPath<UInt64>, _ range: ClosedRange<Int128>,
     in notation: IntegerRule.Notation = .decimal, aliases: [String] = [], _ traits: Traits = []
   ) -> Directive {
-    let place: Place<Int128> = Place(path).converted({ Int128($0) }, { UInt64(clamping: $0) })
-    return integer(name, place, IntegerRule(range: range, notation: notation), aliases, traits, isIgnored: false)
+    let accessor: Accessor<Int128> = Accessor(path).converted({ Int128($0) }, { UInt64(clamping: $0) })
+    return integer(name, accessor, IntegerRule(range: range, notation: notation), aliases, traits, isIgnored: false)
   }
 
   static func ignoredInteger(
@@ -117,15 +117,16 @@ extension Directive {
   }
 
   private static func integer(
-    _ name: String, _ place: Place<Int128>, _ rule: IntegerRule, _ aliases: [String], _ traits: Traits, isIgnored: Bool
+    _ name: String, _ accessor: Accessor<Int128>, _ rule: IntegerRule, _ aliases: [String], _ traits: Traits,
+    isIgnored: Bool
   ) -> Directive {
-    let fallback = place.get(Configuration())
+    let fallback = accessor.get(Configuration())
     return Directive(
       name: name, aliases: aliases, kind: .integer(rule), traits: traits, isIgnored: isIgnored,
       assign: { (configuration, arguments, _) throws(ConfigurationReason) in
-        place.set(&configuration, try rule.parse(try only(arguments)))
+        accessor.set(&configuration, try rule.parse(try only(arguments)))
       },
-      value: { Array(rule.text(place.get($0)).utf8) },
-      lines: { [RewriteLine("\(name) \(rule.rewriteText(place.get($0)))", isForced: place.get($0) != fallback)] })
+      value: { Array(rule.text(accessor.get($0)).utf8) },
+      lines: { [RewriteLine("\(name) \(rule.rewriteText(accessor.get($0)))", isForced: accessor.get($0) != fallback)] })
   }
 }

@@ -4,7 +4,7 @@ extension Directive {
   static func bool(
     _ name: String, _ path: any SettingPath<Bool>, aliases: [String] = [], _ traits: Traits = []
   ) -> Directive {
-    bool(name, Place(path), aliases, traits, isIgnored: false)
+    bool(name, Accessor(path), aliases, traits, isIgnored: false)
   }
 
   static func ignoredBool(_ name: String, default fallback: Bool, aliases: [String] = [], _ traits: Traits = [])
@@ -14,29 +14,29 @@ extension Directive {
   }
 
   private static func bool(
-    _ name: String, _ place: Place<Bool>, _ aliases: [String], _ traits: Traits, isIgnored: Bool
+    _ name: String, _ accessor: Accessor<Bool>, _ aliases: [String], _ traits: Traits, isIgnored: Bool
   ) -> Directive {
-    let fallback = place.get(Configuration())
-    let word: @Sendable (Configuration) -> String = { place.get($0) ? "yes" : "no" }
+    let fallback = accessor.get(Configuration())
+    let word: @Sendable (Configuration) -> String = { accessor.get($0) ? "yes" : "no" }
     return Directive(
       name: name, aliases: aliases, kind: .bool, traits: traits, isIgnored: isIgnored,
       assign: { (configuration, arguments, _) throws(ConfigurationReason) in
         switch lowercased(cString(try only(arguments))) {
-        case "yes": place.set(&configuration, true)
-        case "no": place.set(&configuration, false)
+        case "yes": accessor.set(&configuration, true)
+        case "no": accessor.set(&configuration, false)
         default: throw ConfigurationReason("argument must be 'yes' or 'no'")
         }
       },
       value: { Array(word($0).utf8) },
-      lines: { [RewriteLine("\(name) \(word($0))", isForced: place.get($0) != fallback)] })
+      lines: { [RewriteLine("\(name) \(word($0))", isForced: accessor.get($0) != fallback)] })
   }
 
   static func choice<Choice: RawRepresentable<String> & CaseIterable & Sendable>(
     _ name: String, _ path: any SettingPath<Choice>, aliases: [String] = [], synonyms: [String: String] = [:],
     _ traits: Traits = []
   ) -> Directive {
-    let place: Place<String?> = Place(path).converted({ $0.rawValue }, { $0.flatMap(Choice.init(rawValue:)) })
-    return choice(name, Choice.allCases.map(\.rawValue), place, synonyms, aliases, traits, isIgnored: false)
+    let accessor: Accessor<String?> = Accessor(path).converted({ $0.rawValue }, { $0.flatMap(Choice.init(rawValue:)) })
+    return choice(name, Choice.allCases.map(\.rawValue), accessor, synonyms, aliases, traits, isIgnored: false)
   }
 
   /// - Parameter synonyms: words that stand for another, and are shown as that
@@ -47,36 +47,36 @@ extension Directive {
   }
 
   private static func choice(
-    _ name: String, _ words: [String], _ place: Place<String?>, _ synonyms: [String: String], _ aliases: [String],
+    _ name: String, _ words: [String], _ accessor: Accessor<String?>, _ synonyms: [String: String], _ aliases: [String],
     _ traits: Traits,
     isIgnored: Bool
   ) -> Directive {
-    let fallback = place.get(Configuration())
+    let fallback = accessor.get(Configuration())
     return Directive(
       name: name, aliases: aliases, kind: .choice(words), traits: traits, isIgnored: isIgnored,
       assign: { (configuration, arguments, _) throws(ConfigurationReason) in
         let given = lowercased(cString(try only(arguments)))
         let word = synonyms[given] ?? given
         guard words.contains(word) else { throw .mustBeOneOf(words) }
-        place.set(&configuration, word)
+        accessor.set(&configuration, word)
       },
-      value: { Array((place.get($0) ?? "").utf8) },
-      lines: { [RewriteLine("\(name) \(place.get($0) ?? "")", isForced: place.get($0) != fallback)] })
+      value: { Array((accessor.get($0) ?? "").utf8) },
+      lines: { [RewriteLine("\(name) \(accessor.get($0) ?? "")", isForced: accessor.get($0) != fallback)] })
   }
 
   /// A string for which empty means unset. A rewritten file has no line for it then.
   static func string(
     _ name: String, _ path: any SettingPath<String?>, aliases: [String] = [], _ traits: Traits = []
   ) -> Directive {
-    string(name, Place(path), emptyIsNone: true, aliases, traits, isIgnored: false, validate: nil)
+    string(name, Accessor(path), emptyIsNone: true, aliases, traits, isIgnored: false, validate: nil)
   }
 
   static func string(
     _ name: String, _ path: any SettingPath<String>, _ traits: Traits = [],
     validate: (@Sendable (String) -> String?)? = nil
   ) -> Directive {
-    let place: Place<String?> = Place(path).converted({ $0 }, { $0 ?? "" })
-    return string(name, place, emptyIsNone: false, [], traits, isIgnored: false, validate: validate)
+    let accessor: Accessor<String?> = Accessor(path).converted({ $0 }, { $0 ?? "" })
+    return string(name, accessor, emptyIsNone: false, [], traits, isIgnored: false, validate: validate)
   }
 
   static func ignoredString(
@@ -90,10 +90,11 @@ extension Directive {
   }
 
   private static func string(
-    _ name: String, _ place: Place<String?>, emptyIsNone: Bool, _ aliases: [String], _ traits: Traits, isIgnored: Bool,
+    _ name: String, _ accessor: Accessor<String?>, emptyIsNone: Bool, _ aliases: [String], _ traits: Traits,
+    isIgnored: Bool,
     validate: (@Sendable (String) -> String?)?
   ) -> Directive {
-    let fallback = place.get(Configuration())
+    let fallback = accessor.get(Configuration())
     return Directive(
       name: name, aliases: aliases, kind: .string, traits: traits, isIgnored: isIgnored,
       assign: { (configuration, arguments, _) throws(ConfigurationReason) in
@@ -102,11 +103,11 @@ extension Directive {
           throw ConfigurationReason("argument must be valid UTF-8")
         }
         if let complaint = validate?(text) { throw ConfigurationReason(complaint) }
-        place.set(&configuration, emptyIsNone && text.isEmpty ? nil : text)
+        accessor.set(&configuration, emptyIsNone && text.isEmpty ? nil : text)
       },
-      value: { Array((place.get($0) ?? "").utf8) },
+      value: { Array((accessor.get($0) ?? "").utf8) },
       lines: { configuration in
-        guard let text = place.get(configuration) else { return [] }
+        guard let text = accessor.get(configuration) else { return [] }
         return [RewriteLine("\(name) \(QuotedArguments.quote(text.utf8))", isForced: text != fallback)]
       })
   }

@@ -117,8 +117,8 @@ extension Directive {
   }
 }
 
-/// Where the value of a directive is stored.
-struct Place<Value: Sendable>: Sendable {
+/// Reads and writes the value of one directive in a `Configuration`.
+struct Accessor<Value: Sendable>: Sendable {
   let get: @Sendable (Configuration) -> Value
   let set: @Sendable (inout Configuration, Value) -> Void
 
@@ -140,11 +140,11 @@ struct Place<Value: Sendable>: Sendable {
     }
   }
 
-  /// The same place, with its value as another type.
+  /// Returns an accessor for the same directive that reads and writes its value as another type.
   func converted<Other>(_ read: @escaping @Sendable (Value) -> Other, _ write: @escaping @Sendable (Other) -> Value?)
-    -> Place<Other>
+    -> Accessor<Other>
   {
-    Place<Other>(get: { read(get($0)) }, set: { if let value: Value = write($1) { set(&$0, value) } })
+    Accessor<Other>(get: { read(get($0)) }, set: { if let value: Value = write($1) { set(&$0, value) } })
   }
 }
 
@@ -155,25 +155,25 @@ enum PassiveValue: Sendable {
   case string(String?)
 }
 
-extension Place where Value == Bool {
+extension Accessor where Value == Bool {
   static func passive(_ name: String, default fallback: Bool) -> Self {
-    Place(
+    Accessor(
       get: { if case .bool(let value)? = $0.passive[name] { value } else { fallback } },
       set: { $0.passive[name] = .bool($1) })
   }
 }
 
-extension Place where Value == Int128 {
+extension Accessor where Value == Int128 {
   static func passive(_ name: String, default fallback: Int128) -> Self {
-    Place(
+    Accessor(
       get: { if case .integer(let value)? = $0.passive[name] { value } else { fallback } },
       set: { $0.passive[name] = .integer($1) })
   }
 }
 
-extension Place where Value == String? {
+extension Accessor where Value == String? {
   static func passive(_ name: String, default fallback: String?) -> Self {
-    Place(
+    Accessor(
       get: { if case .string(let value)? = $0.passive[name] { value } else { fallback } },
       set: { $0.passive[name] = .string($1) })
   }

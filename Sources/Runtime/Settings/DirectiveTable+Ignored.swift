@@ -75,7 +75,7 @@ extension Directive {
   private static let oomScoreAdjValues: Directive = {
     let name = "oom-score-adj-values"
     let fallback = "0 200 800"
-    let place = Place<String?>.passive(name, default: fallback)
+    let accessor = Accessor<String?>.passive(name, default: fallback)
     return Directive(
       name: name, aliases: [], kind: .special, traits: .multipleArguments, isIgnored: true,
       assign: { (configuration, arguments, _) throws(ConfigurationReason) in
@@ -88,10 +88,10 @@ extension Directive {
           }
           values.append("\(value)")
         }
-        place.set(&configuration, values.joined(separator: " "))
+        accessor.set(&configuration, values.joined(separator: " "))
       },
-      value: { Array((place.get($0) ?? "").utf8) },
-      lines: { [RewriteLine("\(name) \(place.get($0) ?? "")", isForced: place.get($0) != fallback)] })
+      value: { Array((accessor.get($0) ?? "").utf8) },
+      lines: { [RewriteLine("\(name) \(accessor.get($0) ?? "")", isForced: accessor.get($0) != fallback)] })
   }()
 
   private static func complaint(aboutHostname name: String) -> String? {

@@ -8,7 +8,7 @@ package struct LaunchArguments: Sendable {
     /// Followed by the arguments after the program's name.
     case checkRDB([String])
     case checkAOF([String])
-    /// Followed by the place of a backup.
+    /// The option that lists the moments that a backup can restore. It is followed by the location of the backup.
     case listRestorable([String])
     /// The configuration says what to restore.
     case checkRestore

@@ -59,7 +59,7 @@ package struct MembershipTrial: Sendable {
     (calm.latency, calm.diskLatency) = (latency, 0...5)
     let world: World = World(seed: seed, faults: calm)
     if !keepsTranscript { world.transcriptLinesMax = 0 }
-    return Trial.Report.watchingInvariants(in: world) { run(in: world) }
+    return Trial.Report.observingInvariants(in: world) { run(in: world) }
   }
 
   private func run(in world: World) -> Trial.Report {

@@ -66,14 +66,14 @@ package struct Trial: Sendable {
     package var transcript: [String] = []
 
     /// Runs a trial, and adds the first invariant that it violates to its report.
-    static func watchingInvariants(in world: World, _ trial: () -> Report) -> Report {
+    static func observingInvariants(in world: World, _ trial: () -> Report) -> Report {
       var first: Violation?
       func note(_ what: StaticString) {
         world.note("violated: \(what)")
         first =
           first ?? Violation(kind: .invariant, text: "\"\(what)\" does not hold at \(world.now - World.beginning)")
       }
-      var report: Report = Invariants.watch(note, during: trial)
+      var report: Report = Invariants.observe(note, during: trial)
       if let first { report.violations.insert(first, at: 0) }
       return report
     }
@@ -193,7 +193,7 @@ package struct Trial: Sendable {
     calm.diskLatency = faults.diskLatency
     let world = World(seed: seed, faults: calm)
     if !keepsTranscript { world.transcriptLinesMax = 0 }
-    return Report.watchingInvariants(in: world) { run(in: world) }
+    return Report.observingInvariants(in: world) { run(in: world) }
   }
 
   private func run(in world: World) -> Report {

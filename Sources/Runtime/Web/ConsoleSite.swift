@@ -24,7 +24,7 @@ package final class ConsoleSite: Sendable {
     /// How many pages can follow the live feed.
     package var viewersMax = 64
     /// The program's queues of jobs. Nil: it has none.
-    package var jobQueues: (@Sendable () -> [WatchedQueue])?
+    package var jobQueues: (@Sendable () -> [MonitoredQueue])?
 
     package init() {}
   }
@@ -35,7 +35,7 @@ package final class ConsoleSite: Sendable {
   let group: MultiThreadedEventLoopGroup
   let tasks: ConsoleTasks = ConsoleTasks()
   let logins = Logins()
-  /// Takes the place of a login's CSRF token where no login is needed.
+  /// The CSRF token that is used instead of a login's token where no login is needed.
   let csrfToken = Logins.secret()
   let scans = ScanPace()
   let isSampling = Atomic(false)

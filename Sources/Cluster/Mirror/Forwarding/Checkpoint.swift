@@ -5,7 +5,8 @@ internal import TernSharding
 /// The mirror's own key in the target, which tells a later mirror where to continue. Its value is one of
 ///
 ///     0                           the keys are those of a mirror, which cannot be continued
-///     1 REPLID OFFSET DATABASE    the target has everything up to this position of the log; `TargetKeys.signature` may follow
+///     1 REPLID OFFSET DATABASE    the target has everything up to this position of the log;
+///                                 `TargetKeys.signature` may follow
 ///     2 REPLID OFFSET             clients were sent here (`NodeCore.switchMark`)
 final class Checkpoint: @unchecked Sendable {
   static let key: [UInt8] = Array("__tern:mirror".utf8)

@@ -29,8 +29,8 @@ struct LogCursor {
 /// Keeps the target equal to the node: copies all keys, reads the log, and forwards its effects. `MirrorLedger` has the
 /// rules.
 final class Forwarder: @unchecked Sendable {
-  /// After this time, replies are read and timers run.
-  private static let turnNanoseconds: Int64 = 5_000_000
+  /// The time after which `pump` returns, so that replies are read and timers run.
+  private static let pumpNanosecondsMax: Int64 = 5_000_000
 
   let context: MirrorContext
   let ledger: MirrorLedger = MirrorLedger()
@@ -38,7 +38,7 @@ final class Forwarder: @unchecked Sendable {
   let sender: KeySender
   let sweep: Sweep
   let checkpoint: Checkpoint
-  /// Called after each turn, and with a reason if the target cannot hold what was written.
+  /// Called with nil after each run of `pump`, and with a reason if the target cannot hold what was written.
   private let report: (_ refusal: String?) -> Void
   /// Nil after `close`.
   private(set) var log: LogCursor?
@@ -144,7 +144,7 @@ final class Forwarder: @unchecked Sendable {
     (context.status.keysRefused, context.status.commandsOpen) = (ledger.refusedCount, ledger.openCount)
   }
 
-  // MARK: turns
+  // MARK: pumping
 
   func schedulePump() {
     guard !isPumpScheduled, log != nil else { return }
@@ -154,7 +154,7 @@ final class Forwarder: @unchecked Sendable {
 
   private func pump() {
     isPumpScheduled = false
-    let end: Int64 = context.now + Self.turnNanoseconds
+    let end: Int64 = context.now + Self.pumpNanosecondsMax
     var isBusy: Bool = true
     while isBusy, log != nil {
       sender.takeCopies()
@@ -196,7 +196,7 @@ final class Forwarder: @unchecked Sendable {
     }
     ledger.isLate = !hasRoom
     // A feed goes on after a cut. The successor's mirror sends that log, and this one only ends at the next tick.
-    switch context.withCore({ $0.leaderPlace == .here ? $0.readFeed(feed, limit: limit) : nil }) {
+    switch context.withCore({ $0.leaderAddress == .here ? $0.readFeed(feed, limit: limit) : nil }) {
     case nil: return false
     case .bytes(let bytes, _, let replid): take(bytes, replid: replid)
     case .nothing: isAtEnd = true

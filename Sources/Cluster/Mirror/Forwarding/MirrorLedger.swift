@@ -14,7 +14,8 @@ internal import TernSharding
 /// Everything that was sent or is uncertain is a *pending write* of the generation in which it arose. A mirror that
 /// begins anew can continue from the start of the oldest generation that has any.
 final class MirrorLedger {
-  /// Named by the place in the log where it begins: between two units, with the database that is selected there.
+  /// A generation is identified by the log position at which it begins. That position lies between two units, and
+  /// includes the database that is selected there.
   struct Generation: Hashable, Comparable, Sendable {
     /// That of a full copy, which cannot be continued.
     static let fullCopy: Generation = Generation(offset: -1, database: 0)
@@ -29,8 +30,8 @@ final class MirrorLedger {
   private var uncertain: [MirrorKey: Generation] = [:]
   /// The same keys by slot, oldest first.
   private var queues = [ArraySlice<MirrorKey>](repeating: [], count: HashSlot.count)
-  /// The slots that have some, in the order of their turns.
-  private var turns: ArraySlice<Int> = []
+  /// The slots that have queued keys, in the round-robin order in which they are served.
+  private var slotRotation: ArraySlice<Int> = []
   private var taken: [MirrorKey: Generation] = [:]
   /// Keys that the target refuses. Their writes stay pending.
   private var refused: [MirrorKey: Generation] = [:]
@@ -86,7 +87,7 @@ final class MirrorLedger {
       guard generation < known else { return }
       settle(known)
     } else {
-      if queues[slot].isEmpty { turns.append(slot) }
+      if queues[slot].isEmpty { slotRotation.append(slot) }
       queues[slot].append(key)
     }
     uncertain[key] = open(in: generation)
@@ -106,7 +107,7 @@ final class MirrorLedger {
     refused = [:]
   }
 
-  /// No place in the log stands for the keys of a snapshot, so a full copy is one generation.
+  /// The keys of a snapshot have no positions of their own in the log, so a full copy is one generation.
   func begin(_ next: Generation) { if !isCopying { generation = next } }
 
   // MARK: effects
@@ -138,10 +139,10 @@ final class MirrorLedger {
   /// Takes uncertain keys to copy them, from slots whose servers can take something.
   func take(atMost limit: Int, from isReady: (_ slot: Int) -> Bool) -> [MirrorKey] {
     var keys: [MirrorKey] = []
-    for _ in 0..<turns.count {
-      guard keys.count < limit, let slot: Int = turns.popFirst() else { break }
+    for _ in 0..<slotRotation.count {
+      guard keys.count < limit, let slot: Int = slotRotation.popFirst() else { break }
       if isReady(slot) { take(from: slot, atMost: limit, into: &keys) }
-      if queues[slot].isEmpty { queues[slot] = [] } else { turns.append(slot) }
+      if queues[slot].isEmpty { queues[slot] = [] } else { slotRotation.append(slot) }
     }
     return keys
   }
@@ -161,7 +162,7 @@ final class MirrorLedger {
     return taken
   }
 
-  /// Begins to copy a snapshot that was taken at the place in the log that is read next.
+  /// Begins to copy a snapshot that was taken at the log position that is read next.
   func beginPass() {
     generation = .fullCopy
     if !isCopying { _ = open() }

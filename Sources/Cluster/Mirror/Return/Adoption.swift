@@ -17,8 +17,8 @@ struct TargetValue: Sendable {
 /// reason.
 ///
 /// The node may have the last copy of such a key. So nothing is stored before the data of the switch are in a file. The
-/// file's place is in the log before any change, so a leader that does not find it there still has those data, and
-/// saves them itself.
+/// file's location is written to the log before any key changes. A leader that finds no location there therefore still
+/// has the data of the switch, and saves them itself.
 final class Adoption: @unchecked Sendable {
   let record: SwitchRecord
   private let context: MirrorContext
@@ -47,12 +47,12 @@ final class Adoption: @unchecked Sendable {
 
   private func saveEnded(_ outcome: Result<String?, ServerFailure>) {
     switch outcome {
-    case .success(let place):
+    case .success(let location):
       saveFailure = nil
-      record.noteSnapshot(place ?? "")
+      record.noteSnapshot(location ?? "")
       context.log(
-        place == nil ? .warning : .notice,
-        "the data of the switch are \(place.map { "in \($0)" } ?? "not saved: no directory").")
+        location == nil ? .warning : .notice,
+        "the data of the switch are \(location.map { "in \($0)" } ?? "not saved: no directory").")
     case .failure(let failure):
       saveFailure = "the data of the switch cannot be saved: \(failure)"
       nextSave = context.now + 5_000_000_000

@@ -78,23 +78,27 @@ final class ReturnAttempt: @unchecked Sendable {
     let pause: @Sendable () -> Void = { [self] in
       path.askAll(Self.pause, each: { _, _ in }, then: proceeding(storeCheckpoint))
     }
-    Fence.raise(through: path.allWatches.map(\.link), proceeding(pause))
+    Fence.raise(through: path.allSubscriptions.map(\.link), proceeding(pause))
   }
 
-  /// From this place in the log, the mirror continues after the return. It is written between two pauses; the reports
-  /// of what else comes then are awaited afterwards.
+  /// Stores in the target the log position from which the mirror continues after the return. The target's pause is
+  /// lifted briefly for this write. Other clients may write in that moment too, so the reports of their changes are
+  /// awaited afterwards.
   private func storeCheckpoint() {
-    let place = context.withCore { core -> LogPosition? in
+    let position = context.withCore { core -> LogPosition? in
       guard let (feed, start) = core.openFeed(from: nil, now: context.wallMilliseconds) else { return nil }
       core.closeFeed(feed)
       return start
     }
-    guard let place, let server = context.pool.map?.primary(of: Checkpoint.slot), let watch = path.watches[server]
+    guard let position, let server = context.pool.map?.primary(of: Checkpoint.slot),
+      let subscription = path.subscriptions[server]
     else {
       return abandon("the target is gone")
     }
-    let store: [[String]] = [["CLIENT", "UNPAUSE"], Checkpoint.command(Checkpoint.text(place, context)), Self.pause]
-    watch.ask(context.select(0) + store) { [self] in
+    let store: [[String]] = [
+      ["CLIENT", "UNPAUSE"], Checkpoint.command(Checkpoint.text(position, context)), Self.pause,
+    ]
+    subscription.ask(context.select(0) + store) { [self] in
       guard !isOver else { return }
       if case .failure(let failure) = $0 { return abandon("\(server): \(failure)") }
       guard context.isRedisCluster else { return awaitReports() }
@@ -103,15 +107,15 @@ final class ReturnAttempt: @unchecked Sendable {
   }
 
   /// Keys on their way may be on a server that has no slots yet, and reports nothing.
-  private func checkSlots(of watch: TargetSubscription, in nodes: RESPValue) {
+  private func checkSlots(of subscription: TargetSubscription, in nodes: RESPValue) {
     guard (nodes.text ?? "").split(separator: "\n").contains(where: { $0.contains("myself") && $0.contains(" [") })
     else { return }
-    abandon("slots of \(watch.address) are being moved; try again when that is over")
+    abandon("slots of \(subscription.address) are being moved; try again when that is over")
   }
 
   /// Slots may have moved since the last look, also to a server that is not paused.
   private func awaitReports() {
-    let paused: Set<ServerAddress> = Set(path.watches.keys)
+    let paused: Set<ServerAddress> = Set(path.subscriptions.keys)
     path.look(
       proceeding { [self] in
         guard Set(context.primaries) == paused else { return abandon("the servers have changed; try again") }
@@ -122,8 +126,8 @@ final class ReturnAttempt: @unchecked Sendable {
   }
 
   private func takeFunctions() {
-    guard let watch = path.allWatches.first else { return abandon("the target is gone") }
-    watch.link.ask([["FUNCTION", "DUMP"]], withinMilliseconds: 60_000) { [self] in
+    guard let subscription = path.allSubscriptions.first else { return abandon("the target is gone") }
+    subscription.link.ask([["FUNCTION", "DUMP"]], withinMilliseconds: 60_000) { [self] in
       guard !isOver else { return }
       if case .failure(let failure) = $0 { return abandon("the functions cannot be read: \(failure.reason)") }
       // A server without functions, as before Redis 7.0, answers with an error.
@@ -135,14 +139,14 @@ final class ReturnAttempt: @unchecked Sendable {
           return abandon("the functions cannot be read: \(error)")
         }
       }
-      takeIndexes(from: watch)
+      takeIndexes(from: subscription)
     }
   }
 
   /// Clients may have created, changed or dropped search indexes there.
-  private func takeIndexes(from watch: TargetSubscription) {
+  private func takeIndexes(from subscription: TargetSubscription) {
     guard context.withCore({ $0.modules.haveDefinitions }) else { return complete() }
-    watch.ask(context.select(0) + [["FT._LIST"]]) { [self] in
+    subscription.ask(context.select(0) + [["FT._LIST"]]) { [self] in
       guard !isOver else { return }
       let names: [[UInt8]]
       switch $0 {
@@ -155,7 +159,7 @@ final class ReturnAttempt: @unchecked Sendable {
       }
       let request: [UInt8] =
         RESPCommand.encode("PING") + names.flatMap { RESPCommand.encode([Array("FT.INFO".utf8), $0]) }
-      watch.link.send(request, replies: 1 + names.count, withinMilliseconds: 60_000) { [self] outcome in
+      subscription.link.send(request, replies: 1 + names.count, withinMilliseconds: 60_000) { [self] outcome in
         guard !isOver else { return }
         do {
           let indexes: [(name: [UInt8], info: RESPValue)] = Array(zip(names, try outcome.get().dropFirst()))
@@ -198,7 +202,7 @@ final class ReturnAttempt: @unchecked Sendable {
     let pause = (context.now - (pausedAt ?? context.now)) / 1_000_000
     // The mirror continues from the checkpoint only if these servers keep what the clients have written.
     context.knownServers = KnownServers(
-      runIDs: path.watches.compactMapValues(\.signs.first), unreplicated: Set(path.watches.keys))
+      runIDs: path.subscriptions.compactMapValues(\.signs.first), unreplicated: Set(path.subscriptions.keys))
     if let objection: String = path.adoption?.objection {
       context.log(.warning, "clients return although \(objection).")
     }
@@ -216,7 +220,7 @@ final class ReturnAttempt: @unchecked Sendable {
     if isPaused {
       for server in context.primaries {
         // On another connection, this could overtake the pause.
-        let link: (any ServerChannel)? = path.watches[server].flatMap { $0.link.isOver ? nil : $0.link }
+        let link: (any ServerChannel)? = path.subscriptions[server].flatMap { $0.link.isOver ? nil : $0.link }
         unpause(link ?? context.pool.link(to: server), holdingMilliseconds: 0)
       }
       path.markSwitched()

@@ -73,7 +73,7 @@ extension ReturnPath {
   /// Nil while the key's server does not report changes.
   private func destination(of key: MirrorKey) -> Destination? {
     if let server = reading.asked[key] { return Destination(address: server, isAsking: true) }
-    guard let server = context.pool.map?.primary(of: key.slot), watches[server]?.isOn == true else { return nil }
+    guard let server = context.pool.map?.primary(of: key.slot), subscriptions[server]?.isOn == true else { return nil }
     return Destination(address: server, isAsking: false)
   }
 
@@ -98,8 +98,8 @@ extension ReturnPath {
       return question
     }
     let isAudited: Bool = audit != nil
-    // A server that takes its first slots has no watch yet.
-    let link: any ServerChannel = watches[destination.address]?.link ?? context.pool.link(to: destination.address)
+    // A server that takes its first slots has no subscription yet.
+    let link: any ServerChannel = subscriptions[destination.address]?.link ?? context.pool.link(to: destination.address)
     link.send(commands.bytes, replies: commands.count, withinMilliseconds: 60_000) { [self] in
       guard !isOver else { return }
       reading.keys.subtract(keys)
@@ -175,7 +175,7 @@ extension ReturnPath {
     let now = context.now
     let isHurried =
       attempt != nil || audit != nil || changed.count > Self.roundKeysMax
-      || watches.values.contains { $0.search != nil }
+      || subscriptions.values.contains { $0.search != nil }
     reading.next = reading.hasFailed ? now + Self.retryNanoseconds : isHurried ? 0 : now + 4 * (now - reading.began)
     if reading.differs, changed.count < Self.roundKeysMax { reading.next = max(reading.next, now + 2_000_000) }
     context.environment.soon { self.advance() }

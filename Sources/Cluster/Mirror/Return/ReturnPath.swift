@@ -16,7 +16,7 @@ final class ReturnPath: @unchecked Sendable {
   private static let lookNanoseconds: Int64 = 1_000_000_000
 
   let context: MirrorContext
-  private(set) var watches: [ServerAddress: TargetSubscription] = [:]
+  private(set) var subscriptions: [ServerAddress: TargetSubscription] = [:]
   /// Their values over there are to be read.
   var changed: KeyQueue = KeyQueue()
   /// Databases with keys on either side. A cluster has one.
@@ -45,26 +45,28 @@ final class ReturnPath: @unchecked Sendable {
   func beginAdoption() {
     audit = nil
     adoption = Adoption(context)
-    for watch in allWatches { adoption?.record.check(watch) }
+    for subscription in allSubscriptions { adoption?.record.check(subscription) }
     tendAdoption()
-    if context.status.forbidden.contains("CLIENT TRACKING") { closeWatches() }
+    if context.status.forbidden.contains("CLIENT TRACKING") { closeSubscriptions() }
   }
 
   func close() {
     isOver = true
     audit = nil
     adoption = nil
-    closeWatches()
+    closeSubscriptions()
     attempt?.abandon("the mirror has ended")
     context.status.handover = MirrorStatus.Handover()
     context.status.keysWaiting = 0
   }
 
-  private func closeWatches() { for (_, watch) in exchange(&watches, with: [:]).byAddress { watch.close() } }
+  private func closeSubscriptions() {
+    for (_, subscription) in exchange(&subscriptions, with: [:]).byAddress { subscription.close() }
+  }
 
   /// Called often.
   func tick() {
-    for watch in allWatches { watch.link.checkTime(context.now) }
+    for subscription in allSubscriptions { subscription.link.checkTime(context.now) }
     if context.now >= nextLook { look { _ in } }
     advance()
     tendAdoption()
@@ -84,7 +86,7 @@ final class ReturnPath: @unchecked Sendable {
 
   func advance() {
     guard !isOver else { return }
-    for watch in allWatches { search(watch) }
+    for subscription in allSubscriptions { search(subscription) }
     read()
     attempt?.advance()
   }
@@ -92,7 +94,7 @@ final class ReturnPath: @unchecked Sendable {
   /// All keys were read, but for those of the last moments.
   var isComplete: Bool {
     guard let map = context.pool.map, !map.shards.isEmpty, changed.count < Self.waitingMax / 2 else { return false }
-    return map.shards.allSatisfy { shard in watches[shard.primary].map { $0.isOn && $0.search == nil } ?? false }
+    return map.shards.allSatisfy { shard in subscriptions[shard.primary].map { $0.isOn && $0.search == nil } ?? false }
   }
 
   /// An adoption waits for its snapshot. A return that accepts a loss does not wait for one that fails.
@@ -102,7 +104,7 @@ final class ReturnPath: @unchecked Sendable {
 
   // MARK: servers
 
-  var allWatches: [TargetSubscription] { watches.byAddress.map(\.value) }
+  var allSubscriptions: [TargetSubscription] { subscriptions.byAddress.map(\.value) }
 
   /// Stores the mark of the switch again.
   func markSwitched() {
@@ -125,7 +127,9 @@ final class ReturnPath: @unchecked Sendable {
       case .failure(let failure): context.note(failure.description)
       case .success(let map): adopt(map)
       }
-      askAll(TargetSubscription.info, each: { [self] watch, reply in note(watch, InfoText(reply)) }, then: completion)
+      askAll(
+        TargetSubscription.info, each: { [self] subscription, reply in note(subscription, InfoText(reply)) },
+        then: completion)
     }
   }
 
@@ -134,27 +138,27 @@ final class ReturnPath: @unchecked Sendable {
     _ command: [String], each: @escaping @Sendable (TargetSubscription, RESPValue) -> Void,
     then completion: @escaping @Sendable (String?) -> Void
   ) {
-    let open: Countdown = Countdown(watches.count, completion)
-    for watch in allWatches {
-      watch.ask([command]) {
-        if case .failure(let failure) = $0 { return open.step(problem: "\(watch.address): \(failure)") }
-        each(watch, (try? $0.get().first) ?? .null)
+    let open: Countdown = Countdown(subscriptions.count, completion)
+    for subscription in allSubscriptions {
+      subscription.ask([command]) {
+        if case .failure(let failure) = $0 { return open.step(problem: "\(subscription.address): \(failure)") }
+        each(subscription, (try? $0.get().first) ?? .null)
         open.step()
       }
     }
   }
 
   private func adopt(_ map: SlotMap) {
-    if audit == nil, context.reviewCollections() { allWatches.forEach(begin) }
+    if audit == nil, context.reviewCollections() { allSubscriptions.forEach(begin) }
     let primaries: [ServerAddress] = map.shards.map(\.primary)
-    let new: [ServerAddress] = primaries.filter { watches[$0] == nil }
-    for address in new { adoption?.record.add(address, isWatched: !watches.isEmpty) }
-    for (address, watch) in watches.byAddress where !primaries.contains(address) {
-      watches[address] = nil
-      watch.close()
+    let new: [ServerAddress] = primaries.filter { subscriptions[$0] == nil }
+    for address in new { adoption?.record.add(address, wasMonitored: !subscriptions.isEmpty) }
+    for (address, subscription) in subscriptions.byAddress where !primaries.contains(address) {
+      subscriptions[address] = nil
+      subscription.close()
     }
     rereadMovedSlots(map, searched: new)
-    for address in new { watch(address) }
+    for address in new { subscribe(to: address) }
     // The one that had the mark may be gone.
     if !new.isEmpty, audit == nil { markSwitched() }
   }
@@ -175,41 +179,41 @@ final class ReturnPath: @unchecked Sendable {
   }
 
   /// Takes a server's INFO. The first one begins its search.
-  private func note(_ watch: TargetSubscription, _ facts: InfoText) {
-    context.notePolicy(of: watch.address, in: facts)
-    let former: [String] = exchange(&watch.signs, with: SwitchRecord.signs(in: facts))
-    adoption?.record.check(watch)
+  private func note(_ subscription: TargetSubscription, _ facts: InfoText) {
+    context.notePolicy(of: subscription.address, in: facts)
+    let former: [String] = exchange(&subscription.signs, with: SwitchRecord.signs(in: facts))
+    adoption?.record.check(subscription)
     // An evicted key may be an index, whose changes the audit does not follow. And a report does not say which database
     // has changed.
     let isOutdated: Bool =
-      former.isEmpty || audit != nil && former != watch.signs || !databases.isSuperset(of: facts.databases)
+      former.isEmpty || audit != nil && former != subscription.signs || !databases.isSuperset(of: facts.databases)
     databases.formUnion(facts.databases)
-    if isOutdated { begin(watch) }
+    if isOutdated { begin(subscription) }
   }
 
-  private func watch(_ address: ServerAddress) {
-    let watch = TargetSubscription(address, context.pool.network) { [weak self] in
+  private func subscribe(to address: ServerAddress) {
+    let subscription = TargetSubscription(address, context.pool.network) { [weak self] in
       self?.noteChange(of: $0, at: address)
     } ended: { [weak self] reason in
       guard let self, !isOver else { return }
-      watches[address] = nil
+      subscriptions[address] = nil
       context.note(reason)
       nextLook = min(nextLook, context.now + Self.lookNanoseconds / 10)
       if attempt?.isPaused == true { attempt?.abandon(reason) }
     }
-    watches[address] = watch
-    watch.start(tracks: audit == nil || !context.status.forbidden.contains("CLIENT TRACKING")) {
-      [weak self, weak watch] outcome in
-      guard let self, let watch, !isOver else { return }
+    subscriptions[address] = subscription
+    subscription.start(tracks: audit == nil || !context.status.forbidden.contains("CLIENT TRACKING")) {
+      [weak self, weak subscription] outcome in
+      guard let self, let subscription, !isOver else { return }
       switch outcome {
       case .success(let facts):
         audit?.noteClock(facts)
-        note(watch, facts)
+        note(subscription, facts)
         advance()
       case .failure(let problem):
         context.note("\(address) does not report changes, so that clients cannot return: \(problem)")
-        if watches[address] === watch { watches[address] = nil }
-        watch.close()
+        if subscriptions[address] === subscription { subscriptions[address] = nil }
+        subscription.close()
       }
     }
   }
@@ -217,7 +221,7 @@ final class ReturnPath: @unchecked Sendable {
   private func noteChange(of name: [UInt8]?, at address: ServerAddress) {
     guard let name else {
       adoption?.record.noteLoss("\(address) was flushed")
-      return watches[address].map(begin) ?? ()
+      return subscriptions[address].map(begin) ?? ()
     }
     for key in databases.sorted().map({ MirrorKey(name, database: $0) }) where isRead(key, isFound: false) {
       if let audit { audit.noteChange(of: key) } else { changed.insert(key) }
@@ -237,30 +241,30 @@ final class ReturnPath: @unchecked Sendable {
   // MARK: names
 
   /// All keys of the server are looked at again.
-  private func begin(_ watch: TargetSubscription) {
+  private func begin(_ subscription: TargetSubscription) {
     searches += 1
-    watch.search = TargetSubscription.Search(number: searches, databases: databases.sorted(by: >))
+    subscription.search = TargetSubscription.Search(number: searches, databases: databases.sorted(by: >))
   }
 
-  private func search(_ watch: TargetSubscription) {
-    guard let search = watch.search, !search.isAsking, changed.count < Self.waitingMax else { return }
-    guard let database = search.databases.last else { return endSearch(watch, search) }
-    watch.search?.isAsking = true
-    watch.ask(context.select(database) + [["SCAN", search.cursor, "COUNT", "1000"]]) { [self] in
-      guard !isOver, watch.search?.number == search.number else { return }
-      watch.search?.isAsking = false
+  private func search(_ subscription: TargetSubscription) {
+    guard let search = subscription.search, !search.isAsking, changed.count < Self.waitingMax else { return }
+    guard let database = search.databases.last else { return endSearch(subscription, search) }
+    subscription.search?.isAsking = true
+    subscription.ask(context.select(database) + [["SCAN", search.cursor, "COUNT", "1000"]]) { [self] in
+      guard !isOver, subscription.search?.number == search.number else { return }
+      subscription.search?.isAsking = false
       guard case .success(let replies) = $0, let parts = replies.last?.elements, parts.count == 2,
         let next = parts[0].text
       else {
-        return context.note("\(watch.address) does not list its keys")
+        return context.note("\(subscription.address) does not list its keys")
       }
       for key in (parts[1].elements ?? []).compactMap(\.bytes).map({ MirrorKey($0, database: database) })
       where isRead(key, isFound: true) {
-        watch.search?.seen.insert(TargetSubscription.Search.hash(key))
+        subscription.search?.seen.insert(TargetSubscription.Search.hash(key))
         changed.insert(key)
       }
-      watch.search?.cursor = next
-      if next == "0" { watch.search?.databases.removeLast() }
+      subscription.search?.cursor = next
+      if next == "0" { subscription.search?.databases.removeLast() }
       advance()
     }
   }
@@ -285,10 +289,10 @@ final class ReturnPath: @unchecked Sendable {
   }
 
   /// Keys that are only here may have been removed there.
-  private func endSearch(_ watch: TargetSubscription, _ search: TargetSubscription.Search) {
-    watch.search = nil
+  private func endSearch(_ subscription: TargetSubscription, _ search: TargetSubscription.Search) {
+    subscription.search = nil
     forEachLocation { key in
-      guard context.pool.map?.primary(of: key.slot) == watch.address,
+      guard context.pool.map?.primary(of: key.slot) == subscription.address,
         !search.seen.contains(TargetSubscription.Search.hash(key))
       else { return }
       changed.insert(key)

@@ -48,7 +48,7 @@ final class SwitchRecord {
 
   var snapshot: String? { fields["snapshot"] }
 
-  func noteSnapshot(_ place: String) { set("snapshot", to: place) }
+  func noteSnapshot(_ location: String) { set("snapshot", to: location) }
 
   /// The absence of a primary is not stored, since the server that was asked for the slots may just not know it yet.
   var loss: String? {
@@ -62,21 +62,21 @@ final class SwitchRecord {
 
   func noteLoss(_ reason: String) { if fields["lost"] == nil { set("lost", to: reason) } }
 
-  /// - Parameter isWatched: the mirror has seen it become a primary. Otherwise it may have taken slots and lost their
-  ///   keys already.
-  func add(_ server: ServerAddress, isWatched: Bool) {
+  /// - Parameter wasMonitored: Whether the mirror has seen the server become a primary. Otherwise the server may have
+  ///   taken slots and lost their keys already.
+  func add(_ server: ServerAddress, wasMonitored: Bool) {
     guard fields["\(server)"] == nil else { return }
-    if !isWatched { noteLoss("\(server) has become a primary while the mirror was not watching") }
+    if !wasMonitored { noteLoss("\(server) has become a primary while the mirror was not watching") }
     set("\(server)", to: "?")
   }
 
   /// Stores a server's first signs, and compares later ones with them.
-  func check(_ watch: TargetSubscription) {
-    let isNew: Bool = fields["\(watch.address)", default: "?"] == "?"
-    for (sign, value) in zip(Self.signs, watch.signs) {
-      let name: String = sign.field == "run_id" ? "\(watch.address)" : "\(watch.address) \(sign.field)"
+  func check(_ subscription: TargetSubscription) {
+    let isNew: Bool = fields["\(subscription.address)", default: "?"] == "?"
+    for (sign, value) in zip(Self.signs, subscription.signs) {
+      let name: String = sign.field == "run_id" ? "\(subscription.address)" : "\(subscription.address) \(sign.field)"
       guard fields[name, default: ""] != value else { continue }
-      if isNew { set(name, to: value) } else { noteLoss("\(watch.address) \(sign.meaning)") }
+      if isNew { set(name, to: value) } else { noteLoss("\(subscription.address) \(sign.meaning)") }
     }
   }
 }

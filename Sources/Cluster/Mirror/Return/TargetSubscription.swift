@@ -2,6 +2,18 @@ internal import TernEngine
 internal import TernSharding
 
 /// A connection to one server of the target after a switch, which reports the names of keys that change.
+///
+/// A mirror copies a node's data to another Redis or Redis Cluster, its *target*. The *switch* sends the clients to the
+/// target. From then on the mirror copies changes in the opposite direction, so that the clients can return. A key that
+/// changes in the target reaches the node in the first two of these steps, and the third guards the return.
+///
+/// 1. The target's server reports the key's name (this file), and the mirror reads the key's value from the target
+///    (`ReturnPath+Values.swift`).
+/// 2. The mirror stores or removes the key on the node (`Adoption.swift`). It does so only after the node's data as of
+///    the switch have been saved to a file (`PersistenceDriver+Switch.swift`).
+/// 3. The mirror compares each server's INFO with the values that it recorded at the switch (`SwitchRecord.swift`). A
+///    difference means that the target may have lost data. The clients are then brought back only if the caller accepts
+///    that loss (`ReturnAttempt.swift`).
 final class TargetSubscription: @unchecked Sendable {
   /// A search for all names, as some changes were not reported.
   struct Search {

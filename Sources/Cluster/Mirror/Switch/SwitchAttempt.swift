@@ -30,8 +30,8 @@ final class SwitchAttempt: @unchecked Sendable {
   }
 
   /// About this long is needed for what is left to read while writes are paused.
-  private static let restNanoseconds: Int64 = 100_000_000
-  private static let restKeysMax: Int = 1000
+  private static let remainderNanoseconds: Int64 = 100_000_000
+  private static let remainderKeysMax: Int = 1000
   /// Writes are not paused longer than this, whatever the time limit is.
   private static let pauseNanosecondsMax: Int64 = 5_000_000_000
 
@@ -88,8 +88,9 @@ final class SwitchAttempt: @unchecked Sendable {
       guard offset >= end else { return }
       guard context.status.phase == .following, !forwarder.sweep.isPending, servers.areConnected,
         servers.dataLoss == nil,
-        ledger.refusedCount == 0, ledger.uncertainCount < Self.restKeysMax, forwarder.continueAudit().path.isComplete,
-        now - since < Self.restNanoseconds
+        ledger.refusedCount == 0, ledger.uncertainCount < Self.remainderKeysMax,
+        forwarder.continueAudit().path.isComplete,
+        now - since < Self.remainderNanoseconds
       else {
         stage = .approaching(context.withCore { $0.engine.log.endOffset }, since: now)
         return

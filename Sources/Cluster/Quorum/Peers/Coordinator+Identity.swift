@@ -69,14 +69,16 @@ extension Coordinator {
       return true
     }
     // That may be the previous run of this instance, which the others have not missed yet.
-    let sightings: [Sighting] = present.flatMap(\.status.sightings)
-    if !monitor.hasTakenPart, sightings.contains(where: { $0.name == state.name && $0.run != own.run }) { return true }
+    let reachablePeers: [ReachablePeer] = present.flatMap(\.status.reachablePeers)
+    if !monitor.hasTakenPart, reachablePeers.contains(where: { $0.name == state.name && $0.run != own.run }) {
+      return true
+    }
     let clusters: Set<String> = Set(present.compactMap(\.status.state.report.cluster))
     guard discovers, state.isBlank, clusters.count > 1 else { return false }
-    let places: [String] = present.compactMap { peer in
+    let memberships: [String] = present.compactMap { peer in
       peer.status.state.report.cluster.map { "\(peer.address) is in \($0)" }
     }
-    wait = "discovery leads to \(clusters.count) clusters with one name: \(places.joined(separator: ", "))"
+    wait = "discovery leads to \(clusters.count) clusters with one name: \(memberships.joined(separator: ", "))"
     return true
   }
 
@@ -112,7 +114,7 @@ extension Coordinator {
   }
 
   /// The latest known address of a member, and the status from there.
-  func place(of name: MemberName) -> (address: ServerAddress, status: PeerStatus?)? {
+  func addressAndStatus(of name: MemberName) -> (address: ServerAddress, status: PeerStatus?)? {
     if name == state.name { return (ownAddress, own) }
     if let peer = present.first(where: { $0.name == name }) { return (peer.address, peer.status) }
     if let link = table.links.filter({ $0.status?.state.name == name }).max(by: { $0.repliedAt < $1.repliedAt }) {

@@ -175,7 +175,7 @@ extension Coordinator {
     var named: [ServerAddress] =
       (table.discovered ?? []) + listed.filter { $0 != state.name }.compactMap { ServerAddress($0) }
     let reached: [String] = present.map(\.status.run) + [own.run]
-    for peer in present { named += peer.status.sightings.filter { !reached.contains($0.run) }.map(\.address) }
+    for peer in present { named += peer.status.reachablePeers.filter { !reached.contains($0.run) }.map(\.address) }
     for address in named { table.name(address, now: now) }
     for at in table.links.indices.reversed() { maintain(at) }
     sortPeers()
@@ -218,7 +218,7 @@ extension Coordinator {
 
   /// Sends the status where it is due, and tells the sentinel of changes.
   mutating func publish() {
-    own.sightings = present.map { Sighting(name: $0.name, run: $0.status.run, address: $0.address) }
+    own.reachablePeers = present.map { ReachablePeer(name: $0.name, run: $0.status.run, address: $0.address) }
     let seeks: Bool = !state.isBlank && (!state.isWorking || state.voters.count == 1)
     own.sought = !seeks ? [] : Array((table.discovered ?? []).prefix(PeerStatus.soughtMax))
     let news: PeerStatus = own.news

@@ -42,14 +42,14 @@ extension PeerStatus {
     if let answer = vote?.answer { words.append("answer=\(answer.text)") }
     if !barred.isEmpty { words.append("barred=" + barred.joined(separator: ",")) }
     if !sought.isEmpty { words.append("seeks=" + sought.map(\.description).joined(separator: ",")) }
-    return words + sightings.map { "sees=\($0.name) \($0.run) \($0.address)" }
+    return words + reachablePeers.map { "sees=\($0.name) \($0.run) \($0.address)" }
   }
 
   /// nil if a part is missing or out of range.
   init?(words: [String]) {
     guard words.count <= Self.wordsMax else { return nil }
     var fields: [Substring: Substring] = [:]
-    var sightings: [Sighting] = []
+    var reachablePeers: [ReachablePeer] = []
     for word in words {
       guard let equals = word.utf8.firstIndex(of: UInt8(ascii: "=")) else { return nil }
       let (key, value): (Substring, Substring) = (
@@ -59,7 +59,7 @@ extension PeerStatus {
       guard key == "sees" else { continue }
       let parts: [String] = value.parts(" ")
       guard parts.count == 3, Self.isName(parts[0]), let address = ServerAddress(parts[2]) else { return nil }
-      sightings.append(Sighting(name: parts[0], run: parts[1], address: address))
+      reachablePeers.append(ReachablePeer(name: parts[0], run: parts[1], address: address))
     }
     func text(_ key: Substring) -> String? { fields[key].map { String($0) } }
     func number(_ key: Substring) -> UInt64? { fields[key].flatMap { UInt64(bounded: $0) } }
@@ -80,7 +80,7 @@ extension PeerStatus {
     self.sequence = sequence
     self.uptime = Int64(uptime)
     self.view = view
-    self.sightings = sightings
+    self.reachablePeers = reachablePeers
     instance.group = group
     instance.host = text("host")
     instance.zone = printable((text("zone") ?? "").utf8)

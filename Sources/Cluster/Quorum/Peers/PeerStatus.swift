@@ -132,8 +132,8 @@ struct Vote: Hashable, Sendable {
   var answer: FenceAnswer?
 }
 
-/// An instance that answers another one.
-struct Sighting: Hashable, Sendable {
+/// An instance that answers the sender of a `PeerStatus`.
+struct ReachablePeer: Hashable, Sendable {
   var name: MemberName
   var run: String
   var address: ServerAddress
@@ -161,7 +161,7 @@ struct PeerStatus: Hashable, Sendable {
   var vote: Vote?
   /// Runs that an operator has removed. They do not become voters again by themselves.
   var barred: [String] = []
-  var sightings: [Sighting] = []
+  var reachablePeers: [ReachablePeer] = []
   /// While it has data but no leader, or is the only voter: the first addresses that its discovery names.
   var sought: [ServerAddress] = []
   /// It has found that its directory is another cluster's, and takes no part. Earlier releases do not say.

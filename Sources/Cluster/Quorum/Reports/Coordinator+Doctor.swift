@@ -16,11 +16,12 @@ extension Coordinator {
       let unseated: ClusterReport.Member.Role = other?.instance.votes == false ? .nonvoter : isUp ? .standby : .learner
       let role: ClusterReport.Member.Role =
         name == leading?.state.name ? .leader : voters.contains(name) ? .voter : unseated
-      let place: (address: ServerAddress, status: PeerStatus?)? = place(of: name)
+      let known: (address: ServerAddress, status: PeerStatus?)? = addressAndStatus(of: name)
       var member: ClusterReport.Member = .init(
-        name: name, address: place?.address, zone: place?.status?.instance.zone ?? "", role: role, isUp: isUp)
+        name: name, address: known?.address, zone: known?.status?.instance.zone ?? "", role: role, isUp: isUp)
       member.problem =
-        other.map(problem) ?? (isSighted(name) ? "cannot be reached from this instance. Check the network" : nil)
+        other.map(problem)
+        ?? (isReachableFromPeer(name) ? "cannot be reached from this instance. Check the network" : nil)
       member.offset = other?.state.report.position.offset
       report.members.append(member)
       if let other, isUp, member.votes, member.problem == nil { sound.append(other) }
@@ -88,15 +89,15 @@ extension Coordinator {
     return "is catching up. Do not stop another voter before it has"
   }
 
-  private func isSighted(_ name: MemberName) -> Bool {
-    present.contains { $0.status.sightings.contains { $0.name == name } }
+  private func isReachableFromPeer(_ name: MemberName) -> Bool {
+    present.contains { $0.status.reachablePeers.contains { $0.name == name } }
   }
 
   /// The size of a group whose members all reach each other, and the links that are missing. It may underestimate the
   /// largest group.
   private func largestGroup(among voters: [PeerStatus]) -> (count: Int, cuts: [String]) {
     func reaches(_ a: PeerStatus, _ b: PeerStatus) -> Bool {
-      a.run == b.run || a.run == own.run || a.sightings.contains { $0.run == b.run }
+      a.run == b.run || a.run == own.run || a.reachablePeers.contains { $0.run == b.run }
     }
     let cuts: [String] = voters.flatMap { a in
       voters.filter { !reaches(a, $0) }.map {

@@ -115,7 +115,7 @@ extension Coordinator {
       else {
         return "the voter \(name) is not working, and has not been replaced yet"
       }
-      guard voter.sightings.contains(where: { $0.run == own.run }) else {
+      guard voter.reachablePeers.contains(where: { $0.run == own.run }) else {
         return "the voter \(name) does not reach this instance"
       }
     }
@@ -136,7 +136,7 @@ extension Coordinator {
     guard absent.allSatisfy({ !monitor.hasHadLeader && ($0.trouble == .gone || !discovers && $0.trouble == .silent) })
     else { return false }
     if !absent.isEmpty || eligible.count < size { return true }
-    // Newcomers have taken the places of the voters that this instance has lost, so no further start is due.
+    // Newcomers have replaced the voters that this instance has lost, so no further start is due.
     if monitor.hasHadLeader, eligible.contains(where: \.isNewcomer) { return false }
     return newestMembership.names.contains { status(of: $0) == nil }
   }

@@ -14,9 +14,11 @@ extension Coordinator {
     var view: GroupView = GroupView()
     view.membersElect = membersElect
     view.own = ownAddress
-    if let leading { (view.leader, view.epoch) = (place(of: leading.state.name)?.address, leading.state.epoch) }
+    if let leading {
+      (view.leader, view.epoch) = (addressAndStatus(of: leading.state.name)?.address, leading.state.epoch)
+    }
     for name in everyone where name != state.name {
-      guard let (address, status) = place(of: name) else { continue }
+      guard let (address, status) = addressAndStatus(of: name) else { continue }
       view.nodes.append(address)
       let port: Int =
         status?.instance.sentinelPort ?? address.port + settings.instance.sentinelPort - settings.instance.port

@@ -7,7 +7,7 @@ package struct Obstacle: Hashable, Sendable {
   package static let countMax: Int = 25
   private static let bytesMax: Int = 300
 
-  /// Begins with the place in the program. Printable ASCII.
+  /// A description in printable ASCII, which begins with the call site in the program.
   package let text: String
   /// It only fails on a Redis Cluster, and not on a single server.
   package let isAboutSlots: Bool

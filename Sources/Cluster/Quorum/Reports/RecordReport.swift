@@ -112,10 +112,10 @@ package struct RecordReport: Sendable {
 extension Coordinator {
   /// The voters, and all instances that this one or one of its peers reaches, without this one.
   var otherInstances: [MemberName] {
-    Set(everyone + present.flatMap { $0.status.sightings.map(\.name) }).subtracting([state.name]).sorted()
+    Set(everyone + present.flatMap { $0.status.reachablePeers.map(\.name) }).subtracting([state.name]).sorted()
   }
 
-  func title(of name: MemberName) -> String { ClusterReport.Member.title(name, place(of: name)?.address) }
+  func title(of name: MemberName) -> String { ClusterReport.Member.title(name, addressAndStatus(of: name)?.address) }
 
   /// Covers this instance, and `otherInstances`.
   ///

@@ -23,7 +23,7 @@ extension Coordinator {
   /// `isStranded`.
   private var isDwindling: Bool {
     // A voter without a status has left before this instance came, or a newcomer has its address.
-    let known: [PeerStatus] = state.voters.compactMap { place(of: $0)?.status }
+    let known: [PeerStatus] = state.voters.compactMap { addressAndStatus(of: $0)?.status }
     let leaving: [PeerStatus] = known.filter(\.state.isLeaving)
     return settings.instance.keepsData && state.voters.count > 1
       && known.count - leaving.count == state.voters.count / 2
@@ -57,7 +57,7 @@ extension Coordinator {
 
   /// A leader with exactly half of its voters seats one more. Returns whether it has ordered a change.
   mutating func regainQuorum() -> Bool {
-    guard canRegainQuorum, now >= upkeep.restsUntil else { return false }
+    guard canRegainQuorum, now >= upkeep.nextChangeAt else { return false }
     noteCloseness()
     if state.isLeaving, let name: MemberName = voterToRestore {
       change(.recordMembers(restoring: name))

@@ -10,8 +10,8 @@ struct Upkeep: Sendable {
   /// Since when the majority is about to leave, and the voter that was removed for that reason.
   var dwindlingSince: Int64?
   var vacated: MemberName?
-  /// The next change must not be ordered before.
-  var restsUntil: Int64 = 0
+  /// The earliest time at which the next change of the members may be ordered.
+  var nextChangeAt: Int64 = 0
   /// A client waits for the present campaign.
   var isHandoverRequested: Bool = false
 }
@@ -25,7 +25,9 @@ extension Coordinator {
 
   mutating func lead() {
     noteCloseness()
-    guard now >= upkeep.restsUntil, now - candidacy.endedAt >= Int64(min(candidacy.failures, 10)) * 200 else { return }
+    guard now >= upkeep.nextChangeAt, now - candidacy.endedAt >= Int64(min(candidacy.failures, 10)) * 200 else {
+      return
+    }
     if includeStuck() { return }
     upkeep.impairedSince = state.isImpaired ? upkeep.impairedSince ?? now : nil
     let isImpaired: Bool = upkeep.impairedSince.map { now - $0 >= Self.graceMilliseconds } ?? false
@@ -69,7 +71,7 @@ extension Coordinator {
   }
 
   mutating func change(_ action: CoordinatorAction) {
-    upkeep.restsUntil = now + 20
+    upkeep.nextChangeAt = now + 20
     actions.append(action)
   }
 
@@ -113,7 +115,7 @@ extension Coordinator {
     let voters: [SeatPlan.Seat] = state.voters.map { name in
       let (isClose, since): (Bool, Int64) = upkeep.closeness[name] ?? (false, now)
       let other: MemberState? = status(of: name)?.state
-      let latest: PeerStatus? = place(of: name)?.status
+      let latest: PeerStatus? = addressAndStatus(of: name)?.status
       let votes: Bool = latest?.instance.votes != false
       let isOverdue: Bool = !isClose && now - since >= settings.replaceAfter && !settings.plants.has(.keepsAbsentVoters)
       return SeatPlan.Seat(
@@ -182,7 +184,8 @@ extension Coordinator {
 
   /// Why an operator can make the instance neither a voter nor the leader.
   package func refusal(toSeat name: MemberName) -> String? {
-    place(of: name)?.status?.instance.votes == false ? "\(name) has tern-votes no, so it neither votes nor leads" : nil
+    addressAndStatus(of: name)?.status?.instance.votes == false
+      ? "\(name) has tern-votes no, so it neither votes nor leads" : nil
   }
 
   /// An operator has removed or added the instance. The former lasts until it restarts.

@@ -13,7 +13,7 @@ package struct DownstreamConfiguration: Hashable, Sendable {
   /// a storm of full syncs; more than one, so that a slow replica does not keep the others waiting.
   package var concurrentSnapshotsMax = 3
   /// `tern-repl-full-syncs-max`: how many replicas receive an RDB at the same time. When a rack or a primary comes
-  /// back, the others wait for their turn, and get an empty line at each ping as a sign of life.
+  /// back, the other replicas wait in a queue, and get an empty line at each ping as a sign of life.
   package var concurrentFullSyncsMax = 4
   /// A replica that lags by less than this is served from memory, even beyond the backlog's size, since reading files
   /// would cost more.

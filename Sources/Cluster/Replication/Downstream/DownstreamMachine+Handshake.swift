@@ -132,7 +132,8 @@ extension DownstreamMachine {
     guard index(of: id) == nil else { return [] }
     var actions: [DownstreamAction] = []
     let candidate = candidates[id] ?? Candidate()
-    // This may have been written in the same turn. A replica that has everything up to here must be notified now.
+    // The log may have grown during the current hold of the node's lock. A replica that had the whole log must be
+    // notified now.
     if let log { actions += logAdvanced(to: log.end) }
     var replica = Replica(
       id: id, address: address, candidate: candidate, phase: .waiting, handed: logEnd, sent: logEnd,

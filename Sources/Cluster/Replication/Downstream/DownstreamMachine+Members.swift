@@ -11,8 +11,9 @@ extension DownstreamMachine {
     return replicas.filter { $0.candidate.member != nil && $0.awaitsSnapshot }.map { .send($0.id, [10]) }
   }
 
-  /// The close of a silent link never arrives. It would keep its snapshot, its part of the log and its turn among the
-  /// full syncs.
+  /// Drops the earlier links of a member that has connected again. The close of a silent link never arrives, so that
+  /// link would keep its snapshot and its part of the log, and would still count towards the limit of concurrent full
+  /// syncs.
   mutating func dropEarlierLinks(of new: Replica, now: Int64) -> [DownstreamAction] {
     guard let member: String = new.candidate.member else { return [] }
     var actions: [DownstreamAction] = []

@@ -91,7 +91,9 @@ package struct DownstreamMachine {
     var version: String?
 
     func name(at address: String) -> String {
-      "\(announcedAddress.isEmpty ? address : announcedAddress):\(listeningPort == 0 ? "<unknown-replica-port>" : String(listeningPort))"
+      let host: String = announcedAddress.isEmpty ? address : announcedAddress
+      let port: String = listeningPort == 0 ? "<unknown-replica-port>" : String(listeningPort)
+      return "\(host):\(port)"
     }
   }
 
@@ -208,7 +210,8 @@ package struct DownstreamMachine {
   package func hasModule(_ name: String, _ id: Int) -> Bool {
     candidates[id]?.modules.contains(name.lowercased()) ?? false
   }
-  /// Whether the connection is from a server that keeps a copy, unlike tools that fetch an RDB or watch the stream.
+  /// Whether the connection is from a server that keeps a copy, unlike tools that fetch an RDB or only observe the
+  /// stream.
   package func isServer(_ id: Int) -> Bool { candidates[id].map { $0.listeningPort != 0 && !$0.rdbOnly } ?? false }
   package func saysItIsEmpty(_ id: Int) -> Bool { candidates[id]?.holdsNothing ?? false }
   package func saysItReturns(_ id: Int) -> Bool { candidates[id]?.isReturning ?? false }

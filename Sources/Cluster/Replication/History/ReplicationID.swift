@@ -1,8 +1,9 @@
 /// The name of one history of the log: 40 lowercase hexadecimal digits. Two nodes that hold the same id and the same
 /// offset hold the same bytes.
 ///
-/// A primary signs the names that it gives (`ReplicationOrigin`): 96 bits are random then, and 64 are two marks that
-/// only the same place, and the same start of it, can make of them.
+/// A primary signs the names that it gives (`ReplicationOrigin`): 96 bits are random then, and the other 64 are two
+/// marks that are computed from the random bits. One mark identifies the primary's address, and the other identifies
+/// the start of its process.
 package struct ReplicationID: Hashable, Sendable, CustomStringConvertible {
   package static let digitCount = 40
   /// Redis's word for "none" in INFO (`master_replid2`).
@@ -46,11 +47,11 @@ package struct ReplicationID: Hashable, Sendable, CustomStringConvertible {
   package var isNone: Bool { self == Self.none }
 
   package func signed(by origin: ReplicationOrigin) -> ReplicationID {
-    ReplicationID(high: high, middle: (middle >> 32) << 32 | UInt64(mark(origin.place)), low: mark(origin.start))
+    ReplicationID(high: high, middle: (middle >> 32) << 32 | UInt64(mark(origin.address)), low: mark(origin.start))
   }
 
-  /// A primary at that place gave this name, at whatever start.
-  func isOfPlace(_ origin: ReplicationOrigin) -> Bool { UInt32(truncatingIfNeeded: middle) == mark(origin.place) }
+  /// Whether a primary at the origin's address created this id, during any start of its process.
+  func isOfAddress(_ origin: ReplicationOrigin) -> Bool { UInt32(truncatingIfNeeded: middle) == mark(origin.address) }
   func isOfStart(_ origin: ReplicationOrigin) -> Bool { low == mark(origin.start) }
 
   /// SplitMix64's last steps, over the random part and the key.

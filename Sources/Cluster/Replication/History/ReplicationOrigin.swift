@@ -4,16 +4,16 @@
 /// must not empty replicas that followed it before. A new primary must accept replicas that an operator points to it.
 /// So the id itself shows who created it, and real Redis replicas return it like any other.
 package struct ReplicationOrigin: Hashable, Sendable {
-  /// The same after a restart, even one with an empty disk.
-  let place: UInt64
-  /// Another at every start.
+  /// A hash of the node's address, which stays the same after a restart, even with an empty disk.
+  let address: UInt64
+  /// A hash of the run id, which differs at every start.
   let start: UInt64
 
   /// - Parameters:
-  ///   - place: the name of this node's place, such as `host:port`.
+  ///   - address: A text that identifies this node across restarts, such as `host:port`.
   ///   - start: the run id.
-  package init(place: String, start: String) {
-    self.place = Self.hash(place)
+  package init(address: String, start: String) {
+    self.address = Self.hash(address)
     self.start = Self.hash(start)
   }
 
@@ -30,6 +30,6 @@ extension ReplicationHistory {
   ///   name at each start.
   package func isOfEarlierStart(_ id: ReplicationID, isSameAddress: Bool = false) -> Bool {
     guard let origin, id != replid, id != replid2 else { return false }
-    return (isSameAddress || id.isOfPlace(origin)) && !id.isOfStart(origin)
+    return (isSameAddress || id.isOfAddress(origin)) && !id.isOfStart(origin)
   }
 }

@@ -1,6 +1,20 @@
 internal import TernWire
 
-// From PING to the answer of PSYNC.
+// The replica's side of the handshake with its primary, from PING to the answer to PSYNC.
+//
+// A replica connects to its primary in five steps.
+//
+// 1. The replica sends PING, AUTH, REPLCONF and `PSYNC id offset` (this file). The id names the history of the
+//    replica's data, and the offset says where its log ends.
+// 2. The primary answers REPLCONF and PSYNC (`DownstreamMachine+Handshake.swift`).
+// 3. To answer PSYNC, the primary decides whether the replica can continue from its offset
+//    (`ReplicationHistory.swift`).
+// 4. If the replica cannot continue, it needs a full sync. The primary takes a snapshot (`NodeCore+Downstream.swift`)
+//    and streams it to the replica (`ReplicaTransfer.swift`), which loads it (`NodeCore+FullSync.swift`).
+// 5. In both cases, the replica then applies the primary's stream of writes (`NodeCore+Upstream.swift`).
+//
+// If the replica is a member of a quorum, `LinkProgress.swift` decides how long the link may be silent during each of
+// these steps.
 extension UpstreamMachine {
   /// Bytes from the primary. `loadBytes` and `stream` among the actions name ranges of `bytes`, in order.
   package mutating func received(

@@ -4,14 +4,15 @@ package import TernWire
 ///
 ///     none ── replicate ──▶ waiting ── tick ──▶ connecting ── connected ──▶ handshake ─── +CONTINUE ───▶ connected
 ///      ▲                       ▲                    │                        │    │                       │  ▲
-///      └─ becomePrimary ─ any  └──── refused, lost, timed out, garbage ──────┘    │ +FULLRESYNC, SYNC     │  │ loadFinished
+///      └─ becomePrimary ─ any  └──── refused, lost, timed out, garbage ──────┘    │ +FULLRESYNC, SYNC     │  │
 ///                              ▲                                                  ▼                       │  │
 ///                              └─────────────────────────────────────────── transfer ◀───────────────────┘──┘
+///                                                                                                      loadFinished
 ///
-/// The handshake: PING, then AUTH, REPLCONF listening-port, ip-address and capa in one write, then PSYNC with the place
-/// where the log ends. Unlike Redis, a failed full sync does not make the old place worthless: the data are replaced
-/// only when the new ones are complete, so until then the old id and offset are true, and another primary may continue
-/// from them.
+/// The handshake: PING, then AUTH, REPLCONF listening-port, ip-address and capa in one write, then PSYNC with the
+/// position at which the log ends. Unlike Redis, a failed full sync does not invalidate the old position: the data are
+/// replaced only when the new ones are complete, so until then the old id and offset are true, and another primary may
+/// continue from them.
 ///
 /// Every length and line from the peer is bounded, and whatever breaks the protocol closes the link with a line in the
 /// log.

@@ -33,7 +33,8 @@ extension MonitoredGroup {
     master.configEpoch = configEpoch
     master.leaderEpoch = election.leaderEpoch
     master.membership = membership
-    // A promoted replica is already saved as the primary. The old primary takes its place in the list of replicas.
+    // A promoted replica is already saved as the primary. The old primary is saved instead of that replica in the list
+    // of replicas.
     for replica in replicas {
       let address = replica.address.isSame(as: current) ? primary.address : replica.address
       let endpoint = ServerAddress(host: written(address), port: address.port)

@@ -64,7 +64,7 @@ package struct SentinelTiming: Hashable, Sendable {
   package static let redisHandoverPause: Int64 = 2500
   /// The number of attempts of a handover, and the time between them in which clients can write.
   package static let handoverAttempts = 5
-  package static let handoverRest: Int64 = 150
+  package static let handoverRetryDelay: Int64 = 150
   /// The interval at which both sides of a handover are asked for INFO.
   package static let handoverPeriod: Int64 = 10
   /// How long a replica may take to report that it has become the primary, if the primary went down during the

@@ -1,13 +1,13 @@
 /// A failover that this sentinel leads, or wants to lead.
 ///
 /// ```
-///   election ─▶ selection ─▶ promotionOrder ─▶ promotion ─▶ reconfiguration ─▶ completion ─▶ (another primary is watched)
+///   election ─▶ selection ─▶ promotionOrder ─▶ promotion ─▶ reconfiguration ─▶ completion ─▶ (monitor the new primary)
 ///      │            │                                          ▲     ▲
-///      │            └─▶ handover ──────────────────────────────┘     │      (the primary takes part, and hands over itself)
-///      └─▶ fence ─▶ promotion ───────────────────────────────────────┘      (the nodes are members of a quorum)
+///      │            └─▶ handover ──────────────────────────────┘     │   (the primary itself hands over)
+///      └─▶ fence ─▶ promotion ───────────────────────────────────────┘   (the nodes are members of a quorum)
 /// ```
 ///
-/// Every phase before `reconfiguration` can be aborted: then the old primary is watched again. From there on the
+/// Every phase before `reconfiguration` can be aborted: then the old primary is monitored again. From there on the
 /// promoted instance is known to be a primary, and the failover can only be completed.
 package struct Failover: Sendable {
   package let epoch: UInt64

@@ -8,8 +8,8 @@ package struct Handover: Hashable, Sendable {
   var attemptsLeft: Int
   /// The latest order was accepted. If the primary now reports that no handover is under way, it has given up.
   var isAccepted = false
-  /// When the next order is sent.
-  var restsUntil: Int64?
+  /// When the next handover order is sent to the primary.
+  var nextOrderAt: Int64?
   /// When both instances are asked for INFO again.
   var nextLook: Int64?
 }

@@ -129,7 +129,7 @@ extension MonitoredGroup {
     // If elections fail because votes take longer, the steps grow.
     let step = min(
       max(SentinelTiming.electionStep, slowest * 5) << min(election.splitVotes, 4), SentinelTiming.desynchronizationMax)
-    let turn = reachable.count { ($0.runID ?? "") < context.settings.myID }
-    return Int64(turn) * step + context.random.below(step / 5)
+    let rank = reachable.count { ($0.runID ?? "") < context.settings.myID }
+    return Int64(rank) * step + context.random.below(step / 5)
   }
 }

@@ -38,7 +38,7 @@ extension MonitoredGroup {
       guard context.now - failover.phaseSince > promotionTimeout(context) else { return }
       abortFailover(
         "-failover-abort-slave-timeout", because: "the selected replica did not become a master in time", &context)
-    case .handover(let handover): watchHandover(handover, failover, &context)
+    case .handover(let handover): monitorHandover(handover, failover, &context)
     case .fence(let round): fenceMembers(round, failover, &context)
     case .reconfiguration(let promoted): reconfigureReplicas(promoted, failover, &context)
     case .completion: break
@@ -55,7 +55,7 @@ extension MonitoredGroup {
     case .selection: next.after(since, SentinelTiming.freshInfoWaitMax)
     case .promotionOrder: next.after(since, settings.failoverTimeout)
     case .promotion: next.after(since, promotionTimeout(context))
-    case .handover(let handover): next.at(handover.restsUntil ?? handover.nextLook ?? context.now)
+    case .handover(let handover): next.at(handover.nextOrderAt ?? handover.nextLook ?? context.now)
     case .fence(let round):
       next.at(round.nextStep(now: context.now))
       next.after(since, fenceTimeout(context))

@@ -86,7 +86,7 @@ extension MonitoredGroup {
     var handover = handover
     handover.attemptsLeft -= 1
     handover.isAccepted = false
-    handover.restsUntil = nil
+    handover.nextOrderAt = nil
     self.failover?.phase = .handover(handover)
     let isLast = handover.attemptsLeft <= 0 && failover.mode == .resignation
     let pause = min(
@@ -102,7 +102,7 @@ extension MonitoredGroup {
   }
 
   /// Asks both instances for INFO at short intervals, as clients are waiting for the new address.
-  mutating func watchHandover(_ handover: Handover, _ failover: Failover, _ context: inout SentinelContext) {
+  mutating func monitorHandover(_ handover: Handover, _ failover: Failover, _ context: inout SentinelContext) {
     guard let r = replicas.firstIndex(where: { $0.id == handover.promoted }) else {
       self.failover = nil
       return
@@ -114,15 +114,15 @@ extension MonitoredGroup {
     guard !isLate, !isGone, !replicas[r].isSubjectivelyDown else {
       // The replica may have been asked to take over, and stopped before it answered. The primary would continue to
       // wait for it.
-      if handover.restsUntil == nil {
+      if handover.nextOrderAt == nil {
         send(["FAILOVER", "ABORT"], to: .primary, .unattended(what: "FAILOVER ABORT"), &context)
       }
       let reason =
         isGone ? "the master is down" : isLate ? "the master did not hand over in time" : "the selected replica is down"
       return giveUpHandover("-failover-abort-slave-timeout", because: reason, &context)
     }
-    if let rest = handover.restsUntil {
-      if now >= rest { orderHandover(to: r, handover, failover, &context) }
+    if let nextOrderAt = handover.nextOrderAt {
+      if now >= nextOrderAt { orderHandover(to: r, handover, failover, &context) }
       return
     }
     guard handover.nextLook.map({ now >= $0 }) ?? true else { return }
@@ -166,10 +166,11 @@ extension MonitoredGroup {
     }
     context.log(
       .notice,
-      "Master \(name) keeps accepting writes: \(reason). It is asked again in \(SentinelTiming.handoverRest) ms.")
+      "Master \(name) keeps accepting writes: \(reason). "
+        + "It is asked again in \(SentinelTiming.handoverRetryDelay) ms.")
     var handover = handover
     handover.isAccepted = false
-    handover.restsUntil = context.now + SentinelTiming.handoverRest
+    handover.nextOrderAt = context.now + SentinelTiming.handoverRetryDelay
     failover?.phase = .handover(handover)
   }
 

@@ -29,7 +29,7 @@ extension MonitoredGroup {
   }
 
   /// The index of the replica to promote, and the reasons why others are not eligible.
-  func bestReplica(_ context: SentinelContext) -> (place: Int?, objections: [String]) {
+  func bestReplica(_ context: SentinelContext) -> (index: Int?, objections: [String]) {
     var best: Int?
     var objections: [String] = []
     for (r, replica) in replicas.enumerated() {

@@ -18,8 +18,8 @@ extension MonitoredGroup {
       let reconfiguration = replicas[r].reconfiguration
       guard replicas[r].id != id, reconfiguration != .done else { continue }
       if case .sent(let at) = reconfiguration, context.now - at > context.timing.replicaReconfigurationTimeout {
-        // It counts as done, so that the others get their turn. Its wrong configuration will be noticed and fixed
-        // later.
+        // The replica counts as done, so that it does not hold up the other replicas. Its wrong configuration will be
+        // noticed and fixed later.
         event(.notice, "-slave-reconf-sent-timeout", .replica(r), &context)
         replicas[r].reconfiguration = .done
         inProgress -= 1

@@ -2,6 +2,19 @@ import TernWire
 
 /// Decides whether a master is down. First this sentinel gets no replies (SDOWN). Then it asks the others, and `quorum`
 /// of them must agree (ODOWN).
+///
+/// That decision is the first of the five steps of a failover by sentinels. `MonitoredGroup.run` drives the sentinel's
+/// steps, and `MonitoredGroup+Failover.swift` shows all phases of a failover together.
+///
+/// 1. The primary stops answering this sentinel, and enough other sentinels agree that it is down (this file).
+/// 2. The sentinel begins a failover unless something prevents one (`MonitoredGroup+Candidacy.swift`), and collects the
+///    other sentinels' votes for a new epoch (`MonitoredGroup+Election.swift`).
+/// 3. The elected sentinel promotes the best replica (`MonitoredGroup+Promotion.swift`). If the nodes are members of a
+///    quorum, the sentinel first *fences* them: each member stores the new epoch on disk, and stops leading or
+///    following (`MonitoredGroup+Fence.swift`).
+/// 4. The chosen node becomes a primary (`NodeCore+Roles.swift`, the only file that changes a node's role).
+/// 5. The sentinel points the other replicas to the new primary, and tells clients by publishing `+switch-master`
+///    (`MonitoredGroup+Reconfiguration.swift`).
 extension MonitoredGroup {
   // MARK: SDOWN
 

@@ -180,13 +180,14 @@ extension MonitoredGroup {
 
   private func infoPeriod(_ ref: InstanceRef, _ context: SentinelContext) -> Int64 {
     let isGroupUrgent = primary.isSubjectivelyDown || isObjectivelyDown || isFailoverInProgress
-    let isWatched = with(ref) { instance in
+    let needsFrequentInfo = with(ref) { instance in
       let isUrgent = isGroupUrgent || instance.info.role != .replica || instance.replication.linkDownTime != 0
       // The leader of a quorum is known only from INFO.
-      let mustWatch = instance.quorum != nil || (instance.role == .primary && instance.info.role == .replica)
-      return (instance.role == .replica && isUrgent) || mustWatch
+      let isRoleUncertain = instance.quorum != nil || (instance.role == .primary && instance.info.role == .replica)
+      return (instance.role == .replica && isUrgent) || isRoleUncertain
     }
-    return isWatched ? min(SentinelTiming.urgentInfoPeriod, context.timing.infoPeriod) : context.timing.infoPeriod
+    return needsFrequentInfo
+      ? min(SentinelTiming.urgentInfoPeriod, context.timing.infoPeriod) : context.timing.infoPeriod
   }
 
   private func pingPeriod(_ context: SentinelContext) -> Int64 { min(settings.downAfter, context.timing.pingPeriod) }

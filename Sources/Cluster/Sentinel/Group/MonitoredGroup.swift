@@ -17,7 +17,7 @@ package struct MonitoredGroup: Sendable {
   package internal(set) var configEpoch: UInt64 = 0
   var objectiveDown = ObjectiveDown()
   var election = ElectionState()
-  /// nil while the primary is only watched.
+  /// The failover in progress, or nil while the sentinel only monitors the primary.
   package internal(set) var failover: Failover?
   /// The latest logged reason for not starting a failover, or for aborting one.
   var refusal: String?

@@ -83,7 +83,7 @@ extension MonitoredGroup {
   /// leader, the last change counts.
   mutating func learnMembership(_ latest: ReportedMembership, _ context: inout SentinelContext) {
     if let membership {
-      guard latest.place >= membership.place else { return }
+      guard latest.recency >= membership.recency else { return }
       if latest.version != membership.version {
         context.log(
           .notice, "Members of \(name) are now \(latest.names.joined(separator: " ")) (version \(latest.version))")

@@ -18,7 +18,7 @@ package struct ReportedMembership: Hashable, Sendable {
   }
 
   /// Orders memberships by the age of the data that contain them.
-  var place: (historyEpoch: UInt64, version: QuorumMembership.Version) { (historyEpoch, version) }
+  var recency: (historyEpoch: UInt64, version: QuorumMembership.Version) { (historyEpoch, version) }
 
   /// The form in saved state and in INFO.
   var words: [String] { ["\(version)", "\(historyEpoch)", "\(copies)", names.joined(separator: ",")] }

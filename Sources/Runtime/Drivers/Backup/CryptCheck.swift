@@ -1,6 +1,6 @@
 internal import TernBackup
 
-/// Tells an empty place from one that is encrypted with another key.
+/// Distinguishes an empty backup location from a location that is encrypted with another key.
 ///
 /// rclone's `crypt` skips the names that it cannot decrypt, and older versions only mention them in the verbose log.
 /// With a wrong key, the backup's folder also has another name, so the evidence may be at the root of the remote.
@@ -11,17 +11,17 @@ struct CryptCheck {
     "the remote has files that rclone cannot decrypt: check its password, password2 and other settings of crypt. "
       + "A backup with a new key needs a crypt remote over an empty folder")
 
-  /// - Parameter names: the files in `place`, none of which belongs to a backup
-  func confirmEmpty(_ place: String, names: some Sequence<String>) throws(BackupError) {
+  /// - Parameter names: the files in `location`, none of which belongs to a backup
+  func confirmEmpty(_ location: String, names: some Sequence<String>) throws(BackupError) {
     // The encrypted name of an object is longer than any hash.
     guard !names.contains(where: { $0.utf8.count > 128 && !$0.contains(".") }) else {
       throw BackupError("the files there seem to be encrypted: name the crypt remote, and not the one below it")
     }
-    let features: [Substring] = try rclone.run("backend", "features", place).lines
+    let features: [Substring] = try rclone.run("backend", "features", location).lines
     // The root of any other remote is not ours to list: that of S3 has all buckets.
     guard features.contains(where: { $0.contains("\"UnWrap\": true") }) else { return }
-    let root: String = Self.root(of: place, features)
-    if root != place { try examine(place) }
+    let root: String = Self.root(of: location, features)
+    if root != location { try examine(location) }
     try examine(root)
   }
 
@@ -58,16 +58,16 @@ struct CryptCheck {
   }
 
   /// `vault:` for `vault:shop`, and for an alias of that.
-  private static func root(of place: String, _ features: [Substring]) -> String {
+  private static func root(of location: String, _ features: [Substring]) -> String {
     func value(_ key: String) -> Substring {
       features.first { $0.contains("\"\(key)\": ") }?.split(separator: "\"", omittingEmptySubsequences: false)
         .dropFirst(3).first ?? ""
     }
     let name: Substring = value("Name").prefix { $0 != "{" }
-    if !name.hasPrefix(":"), !place.hasPrefix(name + ",") { return name + ":" }
+    if !name.hasPrefix(":"), !location.hasPrefix(name + ",") { return name + ":" }
     // A connection string, whose values may have colons, too.
     let pathColons: Int = value("Root").count { $0 == ":" }
-    return place.split(separator: ":", omittingEmptySubsequences: false).dropLast(pathColons + 1).joined(separator: ":")
-      + ":"
+    let parts: [Substring] = location.split(separator: ":", omittingEmptySubsequences: false)
+    return parts.dropLast(pathColons + 1).joined(separator: ":") + ":"
   }
 }

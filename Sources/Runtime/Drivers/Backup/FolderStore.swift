@@ -13,17 +13,17 @@ package struct FolderStore: ObjectStore {
   }
 
   /// Refuses what was probably not meant as a path. A backup in such a folder would be lost with the machine.
-  package init(_ fileSystem: any FileSystem, typed place: String, relativeTo directory: String) throws(BackupError) {
-    guard !place.prefix(while: { $0 != "/" }).contains(":"), !place.hasPrefix("~") else {
+  package init(_ fileSystem: any FileSystem, typed location: String, relativeTo directory: String) throws(BackupError) {
+    guard !location.prefix(while: { $0 != "/" }).contains(":"), !location.hasPrefix("~") else {
       let remote: String = "Name an object store as rclone:REMOTE:PATH"
       throw BackupError(
         """
-        '\(place)' does not look like a folder. \(place.hasPrefix("~") ? "Give its whole path" : remote). If it is \
-        one, write './\(place)'
+        '\(location)' does not look like a folder. \(location.hasPrefix("~") ? "Give its whole path" : remote). \
+        If it is one, write './\(location)'
         """
       )
     }
-    self.init(fileSystem, FilePaths.join(directory, place))
+    self.init(fileSystem, FilePaths.join(directory, location))
   }
 
   package func list() throws(BackupError) -> [String: Int] {

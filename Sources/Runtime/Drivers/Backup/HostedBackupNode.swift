@@ -20,9 +20,9 @@ final class HostedBackupNode: BackupNode {
       // Both clocks are read under the lock. Otherwise the wait for a long script would look like a step of the wall
       // clock.
       let steady: Int64 = FileClock.monotonicMilliseconds
-      var turn: BackupLeadership? = node.backupTurn(now: core.now())
-      turn?.steady = steady
-      return turn
+      var leadership: BackupLeadership? = node.backupLeadership(now: core.now())
+      leadership?.steady = steady
+      return leadership
     }
   }
 
@@ -33,7 +33,7 @@ final class HostedBackupNode: BackupNode {
   func store(_ claims: BackupClaims) throws(BackupError) { try claimsFile.write(claims) }
   func say(_ text: String, isWarning: Bool) { core.log(isWarning ? .warning : .notice, text) }
 
-  /// From memory, a megabyte for each turn of the lock, or from the append-only file.
+  /// Reads a range of the log from memory, one megabyte for each hold of the node's lock, or from the append-only file.
   func log(_ range: Range<Int64>) -> [UInt8]? {
     var bytes: [UInt8] = []
     bytes.reserveCapacity(range.count)
@@ -63,7 +63,7 @@ final class HostedBackupNode: BackupNode {
 
   func beginSnapshot() -> (any BackupSnapshot)? {
     let begun: (job: RDBJob, version: String)? = core.get(nil) { node in
-      guard node.backupTurn(now: core.now()) != nil else { return nil }
+      guard node.backupLeadership(now: core.now()) != nil else { return nil }
       return (node.beginBackupSnapshot(now: core.now()), node.process.identity.compatibleVersion)
     }
     return begun.map { EncodedSnapshot($0.job, version: $0.version, core) }

@@ -4,29 +4,29 @@ internal import TernFormats
 internal import TernNode
 internal import TernQuorum
 
-/// Finds the program's store that a directive names. Returns nil for any other place.
-package typealias StoreFinder = @Sendable (_ place: String) -> (any ObjectStore)?
+/// Finds the program's store that a directive names. Returns nil for any other backup location.
+package typealias StoreFinder = @Sendable (_ location: String) -> (any ObjectStore)?
 
 /// Starts the backup, and prepares a restore.
 extension NodeHost {
   /// Relative paths start where the process was started.
-  private func store(at place: String, for directive: String, _ configuration: Configuration) throws(StartError)
+  private func store(at location: String, for directive: String, _ configuration: Configuration) throws(StartError)
     -> any ObjectStore
   {
     do throws(BackupError) {
-      if let store = companions.findStore(place) ?? rcloneStore(at: place, configuration) { return store }
-      return try FolderStore(fileSystem, typed: place, relativeTo: options.environment.currentDirectory)
+      if let store = companions.findStore(location) ?? rcloneStore(at: location, configuration) { return store }
+      return try FolderStore(fileSystem, typed: location, relativeTo: options.environment.currentDirectory)
     } catch {
       throw StartError("\(directive): \(Credentials.hidden(in: error.description))")
     }
   }
 
-  private func rcloneStore(at place: String, _ configuration: Configuration) -> RcloneStore? {
+  private func rcloneStore(at location: String, _ configuration: Configuration) -> RcloneStore? {
     let directory: String = configuration.dataDirectory
     if configuration.keepsData {
-      return RcloneStore(place, fileSystem, temporaryDirectory: directory, owner: configuration.dbfilename)
+      return RcloneStore(location, fileSystem, temporaryDirectory: directory, owner: configuration.dbfilename)
     }
-    return RcloneStore(place, fileSystem, temporaryDirectory: RcloneStore.sharedTemporaryDirectory ?? directory)
+    return RcloneStore(location, fileSystem, temporaryDirectory: RcloneStore.sharedTemporaryDirectory ?? directory)
   }
 
   func backupStore(_ configuration: Configuration) throws(StartError) -> (any ObjectStore)? {
@@ -55,18 +55,19 @@ extension NodeHost {
     }
     let source: any ObjectStore = try store(at: settings.restore, for: "tern-restore", configuration)
     let isOwnBackup: Bool = !settings.directory.isEmpty && canonical(settings.restore) == canonical(settings.directory)
-    let place: String = Credentials.hidden(in: settings.restore)
-    return Restoration(place: place, store: source, isOwnBackup: isOwnBackup) { [self] in livingMember(configuration) }
+    let location: String = Credentials.hidden(in: settings.restore)
+    return Restoration(location: location, store: source, isOwnBackup: isOwnBackup) { [self] in
+      livingMember(configuration)
+    }
   }
 
-  /// The same text for all spellings of a place, which need not exist yet.
-  private func canonical(_ place: String) -> String {
-    guard companions.findStore(place) == nil, !place.hasPrefix("rclone:") else {
-      return place.split(separator: "/").joined(separator: "/")
+  /// Returns a text that is equal for all spellings of a backup location. The location need not exist yet.
+  private func canonical(_ location: String) -> String {
+    guard companions.findStore(location) == nil, !location.hasPrefix("rclone:") else {
+      return location.split(separator: "/").joined(separator: "/")
     }
-    let names: [Substring] = FilePaths.join(options.environment.currentDirectory, place).split(separator: "/").filter {
-      $0 != "."
-    }
+    let fullPath: String = FilePaths.join(options.environment.currentDirectory, location)
+    let names: [Substring] = fullPath.split(separator: "/").filter { $0 != "." }
     return names.reduce("/") { parent, name in
       let path: String = FilePaths.join(parent, String(name))
       return (try? SystemFile.realPath(path)) ?? path

@@ -6,9 +6,10 @@ package import TernNode
 /// `tern-restore`: what to restore if the node is empty.
 struct Restoration {
   /// For messages.
-  let place: String
+  let location: String
   let store: any ObjectStore
-  /// The node writes its backup to the same place, which is empty at the first start.
+  /// Whether the node also writes its backup to the location that it restores from. That location is empty at the first
+  /// start.
   let isOwnBackup: Bool
   /// Returns a member that has the cluster's data. Blocks.
   let livingMember: () -> String?
@@ -48,7 +49,7 @@ extension PersistenceDriver {
       if let restoration, let objection, restored == nil {
         core.log(
           configuration.backup.restoreTo.isEmpty ? .notice : .warning,
-          "Nothing is restored from \(restoration.place), since \(objection)")
+          "Nothing is restored from \(restoration.location), since \(objection)")
       }
       claims.close(at: position, hasFiles: ownFile != nil)
     }
@@ -85,7 +86,7 @@ extension PersistenceDriver {
     do throws(BackupError) {
       _ = try configuration.backup.target(now: core.now())
     } catch {
-      throw StartError("Cannot restore from \(restoration.place): \(error)")
+      throw StartError("Cannot restore from \(restoration.location): \(error)")
     }
     if let ownFile { return "this node has data: \(ownFile)" }
     if configuration.replicaof.address != nil { return "this node is a replica" }
@@ -110,14 +111,14 @@ extension PersistenceDriver {
           throw BackupError("there is a backup, but it cannot be read. It is damaged, or encrypted with another key")
         }
         guard target.moment != nil || !restoration.isOwnBackup else {
-          core.log(.warning, "There is no backup in \(restoration.place) yet. The node starts empty.")
+          core.log(.warning, "There is no backup in \(restoration.location) yet. The node starts empty.")
           return nil
         }
         if let path, (try? fileSystem.status(of: path)) == nil { throw BackupError("\(path) does not exist") }
       }
       return try load(try fetch(target, restoration, configuration), restoration, configuration)
     } catch {
-      throw StartError("Cannot restore from \(restoration.place): \(error)")
+      throw StartError("Cannot restore from \(restoration.location): \(error)")
     }
   }
 
@@ -153,7 +154,7 @@ extension PersistenceDriver {
       core { $0.engine.install($0.engine.stageKeyspace()) }
       return try load(fetched, restoration, configuration)
     } catch {
-      throw StartError("Cannot restore from \(restoration.place): \(error)")
+      throw StartError("Cannot restore from \(restoration.location): \(error)")
     }
   }
 
@@ -204,7 +205,8 @@ extension PersistenceDriver {
     }
     core.log(
       .notice,
-      "Restored the backup in \(restoration.place). Its last change is from \(Moment.text(fetched.outcome?.time ?? 0))."
+      "Restored the backup in \(restoration.location). "
+        + "Its last change is from \(Moment.text(fetched.outcome?.time ?? 0))."
     )
     return fetched.outcome?.tip.map(BackupClaims.init(restoredAt:)) ?? BackupClaims()
   }

@@ -13,7 +13,8 @@ enum RcloneEnvironment {
     HTTP_PROXY HTTPS_PROXY ALL_PROXY NO_PROXY http_proxy https_proxy all_proxy no_proxy
     """)
 
-  /// The first words of the variables that the clouds' own libraries read, and of the places of configuration files.
+  /// The first words of the variables that the clouds' own libraries read, and of the variables that locate
+  /// configuration files.
   private static let families: Set<Substring> = words(
     "AWS AZURE MSI IDENTITY IMDS GOOGLE GCE CLOUDSDK OS ST OCI HADOOP KRB5 KRB5CCNAME XDG")
 

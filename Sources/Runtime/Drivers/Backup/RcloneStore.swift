@@ -3,7 +3,7 @@ package import TernBackup
 package import TernFormats
 
 /// A backup in any store that rclone reaches: `rclone:REMOTE:PATH`. Each operation runs the program. The directives
-/// with such a place are immutable, so no client can cause that.
+/// that name such a location are immutable, so no client can make the node run the program.
 package final class RcloneStore: ObjectStore {
   private let remote: String
   private let fileSystem: any FileSystem
@@ -16,15 +16,15 @@ package final class RcloneStore: ObjectStore {
     [CurrentProcess.variable("TMPDIR") ?? "", "/tmp"].first(where: SystemFile.isWritable)
   }
 
-  /// Returns nil for any other kind of place.
+  /// Returns nil for any other kind of backup location.
   ///
   /// - Parameter owner: tells the temporary files of nodes in one directory apart
-  package init?(_ place: String, _ fileSystem: any FileSystem, temporaryDirectory: String, owner: String = "") {
+  package init?(_ location: String, _ fileSystem: any FileSystem, temporaryDirectory: String, owner: String = "") {
     // rclone would take a path without a remote for a local one.
-    guard place.hasPrefix("rclone:/") || place.hasPrefix("rclone:") && place.dropFirst(7).contains(":") else {
+    guard location.hasPrefix("rclone:/") || location.hasPrefix("rclone:") && location.dropFirst(7).contains(":") else {
       return nil
     }
-    remote = String(place.dropFirst(7))
+    remote = String(location.dropFirst(7))
     self.fileSystem = fileSystem
     rclone = Rclone(scratch: FilePaths.join(temporaryDirectory, "temp-rclone.\(owner)."))
   }

@@ -24,7 +24,7 @@ extension ClientConnection {
     let held = NotedBuffers(input: pending.count, capacity: pending.capacity, unsent: unsentBytes)
     guard held != noted else { return }
     noted = held
-    watchRoom()
+    scheduleAging()
     host.withCore {
       $0.engine.noteBuffers(of: session, input: held.input, capacity: held.capacity, unsent: held.unsent)
     }
@@ -51,10 +51,10 @@ extension ClientConnection {
   private func agePending() {
     pending.age()
     noteBuffers()
-    watchRoom()
+    scheduleAging()
   }
 
-  private func watchRoom() {
+  private func scheduleAging() {
     guard isOpen, agingTask == nil, pending.capacity > 0 else { return }
     agingTask = reactor.schedule(inMilliseconds: InputBuffer.agingMilliseconds) { [weak self] in
       self?.agingTask = nil

@@ -25,7 +25,7 @@ extension ClientConnection {
     host.lock.lock()
     if session.held != nil { takeReleased(session, host.core) }
     let bytes = session.held == nil ? session.reply.move(to: taken) : 0
-    loop.noteTurns(host.core.engine, reads: 0, writes: bytes > 0 ? 1 : 0, bytes: bytes)
+    loop.noteTraffic(host.core.engine, reads: 0, writes: bytes > 0 ? 1 : 0, bytes: bytes)
     let answered: Int64 = host.core.answeredOffset
     host.lock.unlock()
     // The connection was woken without output because the client is quiet: see `Engine.shrinkBuffers`.
@@ -44,7 +44,7 @@ extension ClientConnection {
     guard isClosing else { return }
     guard isOpen else { return closeSession() }
     // The last reply is sent first.
-    if unsentBytes == 0 { end(nil) } else { watchInput() }
+    if unsentBytes == 0 { end(nil) } else { updateReadInterest() }
   }
 
   /// Closes the connection now. Unsent output is lost.

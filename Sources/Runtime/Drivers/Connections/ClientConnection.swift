@@ -24,7 +24,8 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
   /// The last read went into the batch.
   @exclusivity(unchecked) private var isGathered = false
   private var isConsuming = false
-  /// Its turn is over, and its pending requests wait until the loop has served the others.
+  /// Whether the connection has used up its time slice, so that its pending requests wait until the loop has served the
+  /// other connections.
   @exclusivity(unchecked) private(set) var isYielding: Bool = false
   /// Received bytes that the core has not consumed yet.
   var pending = InputBuffer()
@@ -120,7 +121,7 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
     guard error != nil, hasRequestsForLeader else { return closeSession() }
     hasInputEnded = true
     isOutputFull = false
-    reactor.execute { self.takeNextTurn() }
+    reactor.execute { self.resumeAfterYielding() }
   }
 
   /// One server runs a pipeline before it notices that the client has gone. A follower needs several round trips for
@@ -164,7 +165,7 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
     guard count == 0, !stream.isPrepared else { return endIfOver(count) }
     if isGathered { loop.batch.run(host, loop) }
     hasInputEnded = true
-    watchInput()
+    updateReadInterest()
     flush()
   }
 
@@ -212,7 +213,7 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
     readAndConsume(session)
     checkInput(session)
     flush()
-    watchInput()
+    updateReadInterest()
     noteBuffers()
   }
 
@@ -228,7 +229,8 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
 
   /// Executes the complete requests in `pending`.
   ///
-  /// - Parameter began: when its turn has, if that was before this call
+  /// - Parameter began: When the connection's time slice began, in milliseconds of the wall clock, if it began before
+  ///   this call.
   func consumePending(_ session: Session, began: Int64? = nil) {
     // The effects of a batch may call this again.
     guard !isConsuming, !isYielding else { return }
@@ -240,7 +242,7 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
       // Continues when the client has read its replies.
       if isOutputFull || isClosing { return }
       let now: Int64 = host.clock.wallMilliseconds()
-      if now - (began ?? now) >= Engine.Input.turnMilliseconds { return yieldTurn() }
+      if now - (began ?? now) >= Engine.Input.turnMilliseconds { return yieldToOtherClients() }
       began = began ?? now
       // A request that is longer than a batch gets twice the requested space. Otherwise a request with many short
       // arguments would be parsed again for each of them.
@@ -257,29 +259,29 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
   }
 
   /// A task runs in the same pass of the loop as the read before it. The one that it orders runs after the next reads.
-  private func yieldTurn() {
+  private func yieldToOtherClients() {
     isYielding = true
-    watchInput()
-    reactor.execute { self.reactor.execute { self.takeNextTurn() } }
+    updateReadInterest()
+    reactor.execute { self.reactor.execute { self.resumeAfterYielding() } }
   }
 
-  private func takeNextTurn() {
+  private func resumeAfterYielding() {
     isYielding = false
     guard let session else { return }
     consumePending(session)
     flush()
-    watchInput()
+    updateReadInterest()
     noteBuffers()
   }
 
-  /// One turn of the lock.
+  /// Executes the requests in `bytes` during one hold of the node's lock. Returns the number of bytes consumed.
   private func receive(_ session: Session, _ bytes: UnsafeRawBufferPointer, now: Int64) -> Int {
     let host = self.host
     let core = host.core
     host.lock.lock()
     let consumed = core.receive(session, bytes, now: now, isTimed: true)
-    let replyBytes = endTurn(session, core)
-    loop.noteTurns(core.engine, reads: 1, writes: replyBytes > 0 ? 1 : 0, bytes: replyBytes)
+    let replyBytes = finishUnderLock(session, core)
+    loop.noteTraffic(core.engine, reads: 1, writes: replyBytes > 0 ? 1 : 0, bytes: replyBytes)
     let answered = core.answeredOffset
     host.leaveBeforeReplies(on: loop)
     isReceiving = false
@@ -290,7 +292,7 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
 
   /// Called before the lock is released: the effects may return to this very connection (a command that the host
   /// answers at once), and must find its replies in order and its state up to date. Returns the number of reply bytes.
-  private func endTurn(_ session: Session, _ core: NodeCore) -> Int {
+  private func finishUnderLock(_ session: Session, _ core: NodeCore) -> Int {
     if session.held != nil { takeReleased(session, core) }
     let end = session.endTurn(output: taken)
     if end.replyBytes > ConnectionLimits.togetherBytesMax { noteReplies(session, core) }
@@ -304,7 +306,7 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
   func executed(_ session: Session, _ input: Engine.Input, _ core: NodeCore) -> Int {
     isGathered = false
     let rest = input.count - input.consumed
-    let replyBytes = endTurn(session, core)
+    let replyBytes = finishUnderLock(session, core)
     if rest > 0, !isClosing { keep(UnsafeRawBufferPointer(start: input.bytes + input.consumed, count: rest)) }
     return replyBytes
   }
@@ -335,7 +337,7 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
     if isReceiving { return flushReplies() }
     if pending.count > 0 { consumePending(session) }
     flushReplies()
-    watchInput()
+    updateReadInterest()
     noteBuffers()
   }
 
@@ -373,20 +375,20 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
 
   /// Reading continues while a client is blocked: otherwise nothing would notice that it has disconnected.
   /// `client-query-buffer-limit` and `blockedBytesMax` bound what it can send.
-  func watchInput() {
+  func updateReadInterest() {
     guard isOpen else { return }
     let hasRoom: Bool =
       isBlocked
       ? pending.count <= Self.blockedBytesMax : !isOutputFull && !isYielding || pending.count <= pendingBytesMax
     let mayRead = !isClosing && !hasInputEnded && hasRoom
-    watch(for: mayRead ? interest.union(.reading) : interest.subtracting(.reading))
+    monitor(for: mayRead ? interest.union(.reading) : interest.subtracting(.reading))
   }
 
   /// Replies were sent, and the system has not taken all of them.
   func outputKept() {
     pace.kept(unsentBytes)
     isOutputFull = pace.isWaiting
-    watchInput()
+    updateReadInterest()
     measureOutput()
   }
 
@@ -411,7 +413,7 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
       consumePending(session)
       flush()
     }
-    watchInput()
+    updateReadInterest()
   }
 }
 

@@ -4,9 +4,9 @@ internal import TernNode
 
 /// An event loop with its share of the clients (`io-threads`).
 ///
-/// Most of the time of a short request goes to system calls. Loops make these in parallel, and take turns at the node's
-/// lock to execute what they have read. A connection stays on its loop. The first loop is the host's main loop, which
-/// also accepts connections, runs the timers and links, and carries out the effects of all loops.
+/// Most of the time of a short request goes to system calls. Loops make these in parallel, and take the node's lock one
+/// at a time to execute what they have read. A connection stays on its loop. The first loop is the host's main loop,
+/// which also accepts connections, runs the timers and links, and carries out the effects of all loops.
 final class ClientLoop: @unchecked Sendable {
   let reactor: Reactor
   let isMain: Bool
@@ -35,7 +35,7 @@ final class ClientLoop: @unchecked Sendable {
 
   /// Counts reads and writes for INFO. Call this under the lock.
   @inline(__always)
-  func noteTurns(_ engine: Engine, reads: Int, writes: Int, bytes: Int) {
+  func noteTraffic(_ engine: Engine, reads: Int, writes: Int, bytes: Int) {
     engine.noteTurns(reads: reads, writes: writes, bytes: bytes)
     if !isMain { engine.noteThreadedTurns(reads: reads, writes: writes) }
   }

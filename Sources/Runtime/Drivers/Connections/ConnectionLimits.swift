@@ -7,7 +7,7 @@ final class ConnectionLimits: Sendable {
   /// Once this many bytes of replies have accumulated, they are sent before more requests are executed. The system
   /// would have to provide and clear larger buffers for each batch.
   static let togetherBytesMax = 64 << 10
-  private static let turnReplyBytesMax = 1 << 20
+  private static let replyBytesPerLockHoldMax = 1 << 20
 
   private let queryBytesValue = Atomic(0)
   private let outputBytesValue = Atomic(Int.max)
@@ -54,8 +54,10 @@ final class ConnectionLimits: Sendable {
   /// client exceeds the limit.
   var togetherBytes: Int { togetherBytesValue.load(ordering: .relaxed) }
 
-  /// The part of these that one turn of the lock may produce.
-  var turnReplyBytes: Int { togetherBytes == Self.togetherBytesMax ? Self.togetherBytesMax : Self.turnReplyBytesMax }
+  /// The number of reply bytes that a connection may produce during one hold of the node's lock.
+  var replyBytesPerLockHold: Int {
+    togetherBytes == Self.togetherBytesMax ? Self.togetherBytesMax : Self.replyBytesPerLockHoldMax
+  }
 
   /// See `ReadingPace`. Tests set it, as they cannot rely on time.
   var readingLooksMax: Int {

@@ -4,16 +4,16 @@ internal import TernNode
 /// Collects what the connections of a loop receive in one pass, and executes it together.
 ///
 /// Executing each read by itself would take the lock, read the clock and start with cold caches every time. So all
-/// ready sockets are read into one buffer. Then one turn of the lock executes everything, with its keys prefetched
-/// (`Engine.execute`), and the replies are sent.
+/// ready sockets are read into one buffer. Then everything is executed during one hold of the lock, with its keys
+/// prefetched (`Engine.execute`), and the replies are sent.
 ///
 /// All state is the reactor's thread's, and touched for every read: no access to it overlaps another, which is not
 /// checked at run time.
 final class InputBatch: @unchecked Sendable {
-  /// Bounds a turn of the lock, together with `Engine.Input.turnMilliseconds`.
+  /// Limits the input that is executed during one hold of the node's lock. The engine also limits the time.
   static let bytesMax = 64 << 10
   static let clientsMax = 128
-  /// A longer read ends the pass: it is enough work for one turn of the lock, and its client should not wait for
+  /// A longer read ends the pass: it is enough work for one hold of the lock, and its client should not wait for
   /// others.
   private static let promptBytes = 8 << 10
 
@@ -86,7 +86,7 @@ final class InputBatch: @unchecked Sendable {
       replyBytes += bytes
       if bytes > 0 { writes += 1 }
     }
-    loop.noteTurns(core.engine, reads: count, writes: writes, bytes: replyBytes)
+    loop.noteTraffic(core.engine, reads: count, writes: writes, bytes: replyBytes)
     let answered = core.answeredOffset
     host.leaveBeforeReplies(on: loop)
     host.writeLog(upTo: answered)

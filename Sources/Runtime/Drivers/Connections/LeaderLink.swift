@@ -123,12 +123,12 @@ final class LeaderLinks: @unchecked Sendable {
 
   /// Called at every tick. A former leader may have vanished silently: a power failure, a partition or a suspended
   /// process closes no connection.
-  func follow(_ place: NodeCore.LeaderAddress, _ host: NodeHost) {
+  func follow(_ leaderAddress: NodeCore.LeaderAddress, _ host: NodeHost) {
     for (link, _) in leaving where !link.isAwaited { link.close("nobody waits for its replies") }
     // The leader may turn out to be the same.
-    if case .unknown = place { return }
+    if case .unknown = leaderAddress { return }
     var leader: ServerAddress?
-    if case .at(let name, let port) = place {
+    if case .at(let name, let port) = leaderAddress {
       let primary = ServerAddress(host: name, port: port)
       leader = chain.leader(of: primary)
       if leader != primary, (Array(links.values) + leaving.map(\.link)).contains(where: \.isAwaited) {

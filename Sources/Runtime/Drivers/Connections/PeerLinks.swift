@@ -17,7 +17,7 @@ package final class PeerLinks: @unchecked Sendable {
   /// Consecutive messages on one link share a packet.
   private var unsent: (link: PeerLinkID, bytes: [UInt8])?
   private var isClosed: Bool = false
-  private var busyWatch: BusySignaller?
+  private var busySignaller: BusySignaller?
 
   func perform(_ effect: PeerEffect, _ host: NodeHost) {
     guard !isClosed else { return }
@@ -34,7 +34,7 @@ package final class PeerLinks: @unchecked Sendable {
     case .announce(let view):
       self.view = view
       host.companions.cluster?.announce(view)
-      updateBusyWatch(host)
+      updateBusySignaller(host)
     }
   }
 
@@ -42,22 +42,22 @@ package final class PeerLinks: @unchecked Sendable {
   func flush() { if let (link, bytes) = unsent.take() { sockets[link]??.send(bytes) } }
 
   /// Called when the instances or the configuration have changed.
-  func updateBusyWatch(_ host: NodeHost) {
-    guard !isClosed, let view, host.clock.virtual == nil, busyWatch != nil || !view.nodes.isEmpty else { return }
-    let watch: BusySignaller = busyWatch ?? BusySignaller(host)
-    busyWatch = watch
+  func updateBusySignaller(_ host: NodeHost) {
+    guard !isClosed, let view, host.clock.virtual == nil, busySignaller != nil || !view.nodes.isEmpty else { return }
+    let signaller: BusySignaller = busySignaller ?? BusySignaller(host)
+    busySignaller = signaller
     let audience: BusySignaller.Audience = host.lock.withLock {
-      host.core.quorum?.busyTime.ownWorkAt = { watch.workedAt.load(ordering: .relaxed) }
+      host.core.quorum?.busyTime.ownWorkAt = { signaller.workedAt.load(ordering: .relaxed) }
       return BusySignaller.Audience(
         addresses: view.nodes, login: host.core.configuration.memberLogin,
         source: host.core.configuration.bindSourceAddress)
     }
-    watch.audience.withLock { $0 = audience }
+    signaller.audience.withLock { $0 = audience }
   }
 
   func closeAll() {
     isClosed = true
-    busyWatch.take()?.stop()
+    busySignaller.take()?.stop()
     for socket in sockets.values { socket?.close() }
     sockets = [:]
   }

@@ -3,7 +3,8 @@ internal import TernNode
 
 /// The connection to this node's primary, with the number that the core has assigned. Used on the main loop.
 final class PrimaryLink: @unchecked Sendable {
-  /// Bounds a turn of the lock, as clients and the embedding program read meanwhile.
+  /// Limits the input that is applied during one hold of the node's lock, because clients and the embedding program
+  /// need the lock for their reads.
   private static let pieceBytes: Int = 16 << 10
 
   let link: Int

@@ -52,8 +52,8 @@ final class SnapshotPieces: @unchecked Sendable {
       lock.unlock()
       let before = Start(encoder: before ?? start)
       return host.inBackground { body(self.encode(before.encoder)) }
-    case .kept(let place):
-      let piece = kept[place]
+    case .kept(let keptIndex):
+      let piece = kept[keptIndex]
       readers.took(reader, index)
       goOn()
       lock.unlock()

@@ -13,7 +13,7 @@ enum InvariantLog {
   static func install() {
     guard QuorumPlants.areCompiledIn, let path: String = CurrentProcess.variable("TERN_INVARIANT_LOG"), !path.isEmpty
     else { return }
-    Invariants.watchProcess { append($0, to: path) }
+    Invariants.observeProcess { append($0, to: path) }
   }
 
   private static func append(_ what: StaticString, to path: String) {

@@ -31,7 +31,7 @@ final class BusyService {
   /// Encrypted connections that were accepted during the script and have no client yet.
   private var handshakes: [Handshake] = []
   /// The listeners, followed by the clients.
-  private var watched: InputCheck = InputCheck()
+  private var monitored: InputCheck = InputCheck()
   private var nextLook: Int64 = 0
   private var nextMeasurement: Int64 = 0
 
@@ -59,7 +59,7 @@ final class BusyService {
       listeners = []
       clients = []
       handshakes = []
-      watched = InputCheck()
+      monitored = InputCheck()
     }
   }
 
@@ -74,7 +74,7 @@ final class BusyService {
     let held: [ClientConnection] = host.core.engine.sessions.values
       .filter { !host.core.isMemberLink($0) }.compactMap(\.connection).filter { isHeld($0.loop) }
     clients = held.filter(\.isClean)
-    watched = InputCheck(listeners.map(\.descriptor) + clients.map(\.descriptor))
+    monitored = InputCheck(listeners.map(\.descriptor) + clients.map(\.descriptor))
   }
 
   private func isHeld(_ loop: ClientLoop) -> Bool { loops.contains { $0 === loop } }
@@ -83,7 +83,7 @@ final class BusyService {
   func add(_ client: ClientConnection) {
     guard client.session != nil else { return }
     clients.append(client)
-    watched.append(client.descriptor)
+    monitored.append(client.descriptor)
   }
 
   func add(_ handshake: Handshake) { handshakes.append(handshake) }
@@ -92,7 +92,7 @@ final class BusyService {
     // Removes those that have succeeded or failed.
     handshakes.removeAll { !$0.isOpen }
     for handshake in handshakes {
-      reactor.resetHandshakeTurn()
+      reactor.resetHandshakePermit()
       handshake.isReady([.reading, .writing])
     }
   }
@@ -103,12 +103,12 @@ final class BusyService {
     for loop in host.loops where loop.isWaitingForLock && !isHeld(loop) { takeOver(loop, host) }
     servingThread.store(HostThread.current, ordering: .relaxed)
     if !handshakes.isEmpty { continueHandshakes(host.mainLoop) }
-    watched.check()
-    for i in watched.indices where watched.isReady(i) || holdsInput(i) {
+    monitored.check()
+    for i in monitored.indices where monitored.isReady(i) || holdsInput(i) {
       if i < listeners.count {
         if listeners[i].isOpen { listeners[i].isReady(.reading) }
       } else if !answer(clients[i - listeners.count], host.core.engine) {
-        watched.ignore(i)
+        monitored.ignore(i)
       }
     }
     servingThread.store(0, ordering: .relaxed)
@@ -134,7 +134,7 @@ final class BusyService {
 
   /// The first request on an encrypted connection may have come with the end of the handshake.
   private func holdsInput(_ i: Int) -> Bool {
-    i >= listeners.count && !watched.isIgnored(i) && clients[i - listeners.count].holdsInput
+    i >= listeners.count && !monitored.isIgnored(i) && clients[i - listeners.count].holdsInput
   }
 
   /// Returns false if the rest must wait for the event loop after the script: the end of the connection, or a request

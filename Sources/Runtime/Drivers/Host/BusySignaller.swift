@@ -25,7 +25,7 @@ final class BusySignaller: @unchecked Sendable {
   private let mainClock: ThreadClock = ThreadClock()
   // Used on the reactor's thread.
   private var links: [ServerAddress: ServerLink] = [:]
-  private var leaseWatch: BusyLeaseSender?
+  private var leaseSender: BusyLeaseSender?
   private var lastSample: WorkSample?
 
   /// Call this on the main loop, and `stop` before the host is released.
@@ -42,18 +42,18 @@ final class BusySignaller: @unchecked Sendable {
   func stop() {
     reactor.execute {
       self.closeLinks()
-      self.leaseWatch.take()?.stop()
+      self.leaseSender.take()?.stop()
     }
     reactor.stop()
   }
 
   private func keep(_ lease: BusyLease) {
-    leaseWatch = BusyLeaseSender(lease, reactor) {
+    leaseSender = BusyLeaseSender(lease, reactor) {
       self.audience.withLock { $0.addresses }
     } makeLink: {
       self.makeLink(to: $0, self.audience.withLock { $0 })
     }
-    leaseWatch?.watch()
+    leaseSender?.poll()
   }
 
   private func look() {

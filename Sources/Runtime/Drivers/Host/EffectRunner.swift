@@ -217,8 +217,8 @@ package final class EffectRunner: @unchecked Sendable {
     if names == ["user"] { return onUsersChanged?() ?? () }
     let configuration = host.withCore { $0.configuration }
     host.limits.adopt(configuration)
-    peers.updateBusyWatch(host)
-    host.withCore { $0.engine.setTurnReplyBytesMax(host.limits.turnReplyBytes) }
+    peers.updateBusySignaller(host)
+    host.withCore { $0.engine.setTurnReplyBytesMax(host.limits.replyBytesPerLockHold) }
     if names.contains("tcp-keepalive") {
       for client in host.connections { client.onLoop { $0.setKeepalive() } }
     }

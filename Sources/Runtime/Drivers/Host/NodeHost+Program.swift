@@ -46,8 +46,8 @@ extension NodeHost {
   /// How many milliseconds a writing call waits while a disk or a replica is too far behind. Clients wait until it has
   /// caught up, but threads of the program must not be held that long.
   package static let lagPauses: [UInt32] = [1, 2, 4, 8, 16, 32]
-  /// The longest `Pause.Purpose.turn`.
-  package static let turnMillisecondsMax: Int64 = 3000
+  /// The longest time for which a reservation may pause other writers in favour of one transaction of the program.
+  package static let reservationMillisecondsMax: Int64 = 3000
 
   /// Like `enterUnlessDeadlocked`, for a closure of the program. The caller uses `core` meanwhile.
   package func enterClosure(writes: Bool, thread: UInt) -> Bool {
@@ -67,7 +67,7 @@ extension NodeHost {
       lock.lock()
     }
     // Another instance runs a closure, for which this call would also wait if it ran here.
-    for _ in 0..<Self.turnMillisecondsMax {
+    for _ in 0..<Self.reservationMillisecondsMax {
       guard core.engine.pause.isOn(.turn) else { break }
       sleep(milliseconds: 1)
     }

@@ -105,7 +105,7 @@ package final class NodeHost: @unchecked Sendable {
     core.engine.secret = SystemRandomNumberGenerator()
     limits = ConnectionLimits(configuration)
     security = options.encryption.shared ?? HostSecurity(options.tls, isAlwaysNeeded: options.choosesTLSPort)
-    core.engine.setTurnReplyBytesMax(limits.turnReplyBytes)
+    core.engine.setTurnReplyBytesMax(limits.replyBytesPerLockHold)
     for loop in loops {
       loop.reactor.execute { [self] in
         loop.reactor.afterReading = { [unowned self, unowned loop] in loop.batch.run(self, loop) }
@@ -163,7 +163,8 @@ package final class NodeHost: @unchecked Sendable {
     mainLoop.execute { self.effects.drain() }
   }
 
-  /// Passes a call of the program to the relay. The main loop sends all that have arrived by its next turn together.
+  /// Passes a call of the program to the relay. The main loop sends all that have arrived by its next iteration
+  /// together.
   package func relay(_ call: ProgramCall) {
     guard mainLoop.isCurrent || lock.reserve() else { return mainLoop.execute { self.relay(call) } }
     lock.lock()

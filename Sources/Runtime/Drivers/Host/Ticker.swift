@@ -113,7 +113,7 @@ package final class Ticker: @unchecked Sendable {
         core.meetDeadlines(now: now)
       }
       hasLogged = core.hasAOFBytes
-      return (core.nextDeadline, core.isReplica, forwards ? core.leaderPlace : nil, core.configuration.watchdogPeriod)
+      return (core.nextDeadline, core.isReplica, forwards ? core.leaderAddress : nil, core.configuration.watchdogPeriod)
     }
     if isPeriodic {
       host.options.restartWatchdog(watchdogPeriod)

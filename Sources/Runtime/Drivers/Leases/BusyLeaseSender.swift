@@ -28,10 +28,10 @@ final class BusyLeaseSender: @unchecked Sendable {
   private var now: Int64 { reactor.clock.monotonicNanoseconds() / 1_000_000 }
 
   /// Goes on until the reactor stops.
-  func watch() {
+  func poll() {
     let left: Int64 = lease.dueTime - now
     reactor.schedule(inMilliseconds: left > 0 ? min(left, Self.idleMilliseconds) : Self.pauseMilliseconds) {
-      self.watch()
+      self.poll()
     }
     guard left <= 0 else { return }
     for address in addresses() where links[address] == nil {

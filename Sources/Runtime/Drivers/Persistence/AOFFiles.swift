@@ -4,7 +4,7 @@ internal import TernNode
 internal import TernReplication
 
 /// The open files of the append-only log and their health, which appending, syncing and rewriting share. Like those
-/// parts, it is guarded by the `turnLock` of `AOFWriter`.
+/// parts, it is guarded by the `stateLock` of `AOFWriter`.
 final class AOFFiles {
   /// The configuration at the last check.
   struct Settings {
@@ -13,7 +13,8 @@ final class AOFFiles {
     var spareDiskOnRewrite = false
     var usesPreamble = true
     var keepsHistory = false
-    /// A member watches for a disk that hangs, also if it does not sync.
+    /// Whether each write is reported to the node at once. A member needs the reports to detect a disk that hangs, even
+    /// if it does not sync.
     var reportsWrites: Bool = false
   }
 

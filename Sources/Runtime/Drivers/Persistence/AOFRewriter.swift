@@ -176,12 +176,12 @@ final class AOFRewriter {
     appender.drain()
     body()
     var isOver = false
-    for turn in 0..<1000 where !isOver {
+    for attempt in 0..<1000 where !isOver {
       appender.drain()
       // With `always`, replies already wait for the sync.
       let canWrite =
         files.settings.fsync != .always && files.isAppending && files.pending.isEmpty && files.recovery.retryAt == nil
-        && files.recovery.restartAt == nil && turn < 999
+        && files.recovery.restartAt == nil && attempt < 999
       isOver = core.get(true) { $0.aofFilesChanged(canWrite: canWrite, now: core.now()) }
     }
   }

@@ -20,7 +20,7 @@ extension AOFWriter {
   final class Eagerness: Sendable {
     /// With `appendfsync always`, replies wait until the thread has synced their writes.
     private let isWanted = Atomic(false)
-    /// The AOF thread continues its turn after others have waited for it.
+    /// Whether the AOF thread is still in an iteration of its loop that other threads have given up waiting for.
     private let isBusy = Atomic(false)
     private let syncs = Atomic(false)
     /// In milliseconds of the steady clock. Not before this time.
@@ -70,11 +70,11 @@ extension AOFWriter {
   func writeBeforeReplies(upTo offset: Int64) {
     guard files.eagerness.isUp(core.steady) else { return ring() }
     for attempt in 0..<40 {
-      // The AOF thread's turns are short, but on a busy machine others may run first. A disk is not worth waiting for
-      // longer than two milliseconds.
+      // The iterations of the AOF thread's loop are short, but on a busy machine others may run first. A disk is not
+      // worth waiting for longer than two milliseconds.
       if attempt == 20, files.eagerness.isSyncing { break }
       if attempt > 0 { FileClock.sleep(microseconds: attempt < 20 ? 50 : 500) }
-      if files.written.covers(offset) || turnLock.withLockIfAvailable({ _ in writeAtOnce(upTo: offset) }) == true {
+      if files.written.covers(offset) || stateLock.withLockIfAvailable({ _ in writeAtOnce(upTo: offset) }) == true {
         return
       }
       if attempt == 0 { ring() }

@@ -3,10 +3,10 @@ internal import TernEngine
 internal import TernFormats
 internal import TernNode
 
-/// The thread that makes the append-only file follow the log. In each turn it handles its messages, and lets
-/// `AOFAppender`, `AOFSyncer` and `AOFRewriter` do their work.
+/// The thread that makes the append-only file follow the log. In each iteration of its loop it handles its messages,
+/// and lets `AOFAppender`, `AOFSyncer` and `AOFRewriter` do their work.
 ///
-/// Everything but `post`, `adopt`, `end` and `writeBeforeReplies` runs on that thread. `turnLock` guards the state; it
+/// Everything but `post`, `adopt`, `end` and `writeBeforeReplies` runs on that thread. `stateLock` guards the state; it
 /// is never taken under the node's lock.
 final class AOFWriter: @unchecked Sendable {
   enum Message: Sendable {
@@ -28,7 +28,7 @@ final class AOFWriter: @unchecked Sendable {
   private let mailbox = Mailbox<Message>()
   private let isStepped: Bool
   private var thread: BackgroundThread?
-  let turnLock = Mutex(())
+  let stateLock = Mutex(())
   let files: AOFFiles
   let appender: AOFAppender
   let syncer: AOFSyncer
@@ -99,8 +99,8 @@ final class AOFWriter: @unchecked Sendable {
     var timeout: Int64?
     while !isEnding {
       let messages = nextMessages(withinMilliseconds: timeout)
-      timeout = turnLock.withLock { _ in
-        turn(messages)
+      timeout = stateLock.withLock { _ in
+        runIteration(messages)
         return !files.isOpen && files.recovery.restartAt == nil ? nil : sleepMilliseconds()
       }
       files.eagerness.threadIsFree()
@@ -119,9 +119,9 @@ final class AOFWriter: @unchecked Sendable {
   }
 
   /// Without a thread of its own, the writer does one round of its work here.
-  func step() { if !isEnding { turn(mailbox.take()) } }
+  func step() { if !isEnding { runIteration(mailbox.take()) } }
 
-  private func turn(_ messages: [Message]) {
+  private func runIteration(_ messages: [Message]) {
     doorbell.shut()
     for message in messages where !isEnding { handle(message) }
     if !isEnding { work() }

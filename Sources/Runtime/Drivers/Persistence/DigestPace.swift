@@ -1,11 +1,11 @@
 internal import Synchronization
 internal import TernNode
 
-/// Keeps background work within 2 % of a core: each nanosecond of processor time is paid for by a rest.
+/// Keeps background work within 2 % of a core: each nanosecond of processor time is paid for by a pause.
 struct ProcessorAllowance {
-  /// A little above 50, since the rests take some processor time, too.
+  /// A little above 50, since the pauses take some processor time, too.
   private static let elapsedPerProcessorTime: Int64 = 55
-  /// Unused time of this length is saved up, so that a short job does not rest at all.
+  /// Unused time of this length is saved up, so that a short job does not pause at all.
   private static let savedNanosecondsMax: Int64 = 500_000_000
 
   /// The steady time at which all work so far has been paid for.
@@ -20,9 +20,9 @@ struct ProcessorAllowance {
 
 /// Runs a node's digests within one `ProcessorAllowance`, however often a comparison is requested.
 final class DigestPace: Sendable {
-  /// Shorter rests are postponed, since waking up would cost more than the work between them.
-  private static let restNanosecondsMin: Int64 = 20_000_000
-  /// A resting job notices the driver's stop within this time.
+  /// Shorter pauses are postponed, since waking up would cost more than the work between them.
+  private static let pauseNanosecondsMin: Int64 = 20_000_000
+  /// A paused job notices the driver's stop within this time.
   private static let sleepMicrosecondsMax: Int = 50_000
 
   private let allowance: Mutex<ProcessorAllowance> = Mutex(ProcessorAllowance())
@@ -36,7 +36,7 @@ final class DigestPace: Sendable {
       let now: Int64 = FileClock.monotonicNanoseconds()
       let resumeAt: Int64 = allowance.withLock { $0.charge(processorTime: threadTime - chargedTime, now: now) }
       chargedTime = threadTime
-      if resumeAt - now >= Self.restNanosecondsMin { Self.sleep(until: resumeAt, isStopping: isStopping) }
+      if resumeAt - now >= Self.pauseNanosecondsMin { Self.sleep(until: resumeAt, isStopping: isStopping) }
       yieldPoint.pass()
       return !isStopping.isUp
     }

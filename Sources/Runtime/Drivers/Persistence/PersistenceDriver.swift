@@ -107,7 +107,7 @@ package final class PersistenceDriver: @unchecked Sendable {
 
   /// The kinds of work. Each one has a thread.
   package enum Part: CaseIterable, Sendable {
-    /// A turn of appending to the append-only file.
+    /// One iteration of the loop that appends to the append-only file.
     case log
     /// An fsync of everysec.
     case sync

@@ -17,7 +17,7 @@ struct Gathering {
   /// Waking up takes less on an idle machine.
   private static let delayNanosecondsMin: Int64 = 100_000
   /// A process that was suspended says nothing about the machine.
-  private static let restNanosecondsMax: Int64 = 10_000_000_000
+  private static let pauseNanosecondsMax: Int64 = 10_000_000_000
 
   /// The sockets in the present interval, by the last bits of their descriptors.
   private var seen: UInt64 = 0
@@ -26,7 +26,7 @@ struct Gathering {
   /// The number of active sockets in the last complete interval; 0 if waiting is useless.
   private var crowd = 0
   /// Gathering is paused until this time.
-  private var restEnd: Int64 = 0
+  private var pauseEnd: Int64 = 0
 
   /// A socket was served.
   @inline(__always)
@@ -39,14 +39,14 @@ struct Gathering {
   private mutating func endWindow(_ now: Int64) {
     let sockets = seen.nonzeroBitCount
     let isDense = now &- began <= Int64(Self.windowEvents * Self.wait(for: sockets))
-    crowd = sockets >= Self.crowdMin && isDense && now >= restEnd ? sockets : 0
+    crowd = sockets >= Self.crowdMin && isDense && now >= pauseEnd ? sockets : 0
     (seen, events, began) = (0, 0, now)
   }
 
   /// A wait that was to end at `due` has ended `now`.
   mutating func noteWait(due: Int64, now: Int64) {
     guard now - due >= Self.delayNanosecondsMin else { return }
-    restEnd = now + 100 * min(now - due, Self.restNanosecondsMax / 100)
+    pauseEnd = now + 100 * min(now - due, Self.pauseNanosecondsMax / 100)
     crowd = 0
   }
 

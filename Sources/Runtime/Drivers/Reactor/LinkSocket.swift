@@ -14,7 +14,7 @@ final class LinkSocket: StreamSocket, @unchecked Sendable {
     begin(for: .reading)
   }
 
-  func setReading(_ isOn: Bool) { watch(for: isOn ? interest.union(.reading) : interest.subtracting(.reading)) }
+  func setReading(_ isOn: Bool) { monitor(for: isOn ? interest.union(.reading) : interest.subtracting(.reading)) }
 
   /// Output that the system has not accepted is lost, and `ended` is not called.
   func close() {
@@ -174,6 +174,6 @@ final class Connector: @unchecked Sendable {
       tell(Sockets.pendingError(descriptor))
     }
 
-    override func watchFailed(_ error: SystemError) { tell(error) }
+    override func monitoringFailed(_ error: SystemError) { tell(error) }
   }
 }

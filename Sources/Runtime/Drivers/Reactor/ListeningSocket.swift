@@ -52,7 +52,7 @@ final class ListeningSocket: EventSource, @unchecked Sendable {
   private func pause(_ error: SystemError) {
     if !isRefusing { refused(error) }
     isRefusing = true
-    watch(for: [])
-    reactor.schedule(inMilliseconds: Self.pauseMilliseconds) { [weak self] in self?.watch(for: .reading) }
+    monitor(for: [])
+    reactor.schedule(inMilliseconds: Self.pauseMilliseconds) { [weak self] in self?.monitor(for: .reading) }
   }
 }

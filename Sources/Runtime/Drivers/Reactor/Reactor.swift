@@ -132,17 +132,17 @@ final class Reactor: @unchecked Sendable {
   /// Registers `source` for events of its descriptor. Like all methods of this section, call it on the reactor's
   /// thread.
   func add(_ source: EventSource) {
-    let place = Int(source.descriptor)
-    guard place >= 0 else { return }
-    while sources.count <= place { sources.append(nil) }
-    sources[place] = source
+    let index = Int(source.descriptor)
+    guard index >= 0 else { return }
+    while sources.count <= index { sources.append(nil) }
+    sources[index] = source
   }
 
-  func watch(_ source: EventSource, for readiness: Readiness, insteadOf former: Readiness) -> Int32 {
+  func monitor(_ source: EventSource, for readiness: Readiness, insteadOf former: Readiness) -> Int32 {
     poller.watch(source.descriptor, for: readiness, insteadOf: former)
   }
 
-  /// Removes a source that is no longer watched.
+  /// Removes a source that is no longer monitored.
   func forget(_ descriptor: Int32) { if sources.indices.contains(Int(descriptor)) { sources[Int(descriptor)] = nil } }
 
   /// Like `forget`, but also closes the descriptor.
@@ -170,14 +170,14 @@ final class Reactor: @unchecked Sendable {
 
   /// Whether a handshake may continue in this pass. Only one may: its arithmetic takes up to a millisecond, and a
   /// thousand clients that connect at once must not keep the others waiting.
-  func takesHandshakeTurn() -> Bool {
+  func takeHandshakePermit() -> Bool {
     guard handshakePass != passes else { return false }
     handshakePass = passes
     return true
   }
 
   /// For callers that serve sources outside of passes.
-  func resetHandshakeTurn() { handshakePass = -1 }
+  func resetHandshakePermit() { handshakePass = -1 }
 
   // MARK: the thread
 
@@ -241,8 +241,8 @@ final class Reactor: @unchecked Sendable {
   }
 
   private func serve(_ event: ReadyDescriptor) {
-    let place = Int(event.descriptor)
-    if place < sources.count, let source = sources[place] {
+    let index = Int(event.descriptor)
+    if index < sources.count, let source = sources[index] {
       source.isReady(event.readiness)
     } else if event.descriptor == wakePipe?.reader {
       wakePipe?.drain()

@@ -100,7 +100,7 @@ class StreamSocket: EventSource, @unchecked Sendable {
       buffer.exchangeBytes(with: replies)
       output.append(Piece(bytes: .replies(buffer), sent: sent))
     }
-    watch(for: interest.union(.writing))
+    monitor(for: interest.union(.writing))
   }
 
   /// Sends `bytes` after the queued output. `whenSent` is called when the system has taken them, or with the reason why
@@ -139,7 +139,7 @@ class StreamSocket: EventSource, @unchecked Sendable {
     }
     isSending = false
     guard isUsable else { return }
-    watch(for: output.isEmpty ? interest.subtracting(.writing) : interest.union(.writing))
+    monitor(for: output.isEmpty ? interest.subtracting(.writing) : interest.union(.writing))
     outputMoved()
   }
 
@@ -216,7 +216,7 @@ class StreamSocket: EventSource, @unchecked Sendable {
     let sent = max(0, sent)
     unsentBytes += buffer.count - sent
     output.insert(Piece(bytes: .records(buffer), sent: sent), at: output.firstIndex { !$0.isSealed } ?? output.count)
-    watch(for: interest.union(.writing))
+    monitor(for: interest.union(.writing))
   }
 
   final override func isReady(_ readiness: Readiness) {
@@ -224,7 +224,7 @@ class StreamSocket: EventSource, @unchecked Sendable {
     if readiness.contains(.reading), interest.contains(.reading) { receive() }
   }
 
-  final override func watchFailed(_ error: SystemError) { end(error) }
+  final override func monitoringFailed(_ error: SystemError) { end(error) }
   final override func reactorEnded() { end(nil) }
 
   // MARK: for subclasses

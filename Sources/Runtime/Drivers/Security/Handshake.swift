@@ -49,7 +49,7 @@ final class Handshake: EventSource, @unchecked Sendable {
     if readiness.contains(.writing), interest.contains(.writing) { sendRecords() }
     guard readiness.contains(.reading), interest.contains(.reading), isOpen else { return }
     // The system reports unread input again in the next pass.
-    guard completion == nil || reactor.takesHandshakeTurn() else { return }
+    guard completion == nil || reactor.takeHandshakePermit() else { return }
     let room = reactor.room
     let count = Sockets.receive(descriptor, room.baseAddress, room.count)
     if count > 0 {
@@ -63,7 +63,7 @@ final class Handshake: EventSource, @unchecked Sendable {
     }
   }
 
-  override func watchFailed(_ error: SystemError) {
+  override func monitoringFailed(_ error: SystemError) {
     fail(error.description)
     close()
   }
@@ -94,10 +94,10 @@ final class Handshake: EventSource, @unchecked Sendable {
       }
       sentRecords += max(0, sent)
     }
-    guard sentRecords == records.count else { return watch(for: [.reading, .writing]) }
+    guard sentRecords == records.count else { return monitor(for: [.reading, .writing]) }
     records.removeAll()
     sentRecords = 0
-    watch(for: .reading)
+    monitor(for: .reading)
     if completion == nil { return Sockets.endSending(descriptor) }
     if isFinished { finish() }
   }

@@ -52,39 +52,39 @@ final class ClusterMember: @unchecked Sendable {
     port.ternSentinelState = .own
     let file = SentinelStateFile(port, configurationFile: nil)
 
-    var watched = SentinelConfiguration(
+    var monitoring = SentinelConfiguration(
       name: settings.name, members: members, own: own, quorum: settings.quorum, downAfter: settings.downAfter,
       failoverTimeout: settings.failoverTimeout, sentinelPort: { $0 + distance })
-    guard !watched.masters.isEmpty else { return nil }
-    let declared = watched.masters
+    guard !monitoring.masters.isEmpty else { return nil }
+    let declared = monitoring.masters
     do throws(StartError) {
       // With discovery, the saved addresses may be anybody's by now.
-      if !configuration.discovers { try file.restore(into: &watched) }
-      if configuration.discovers { (watched.resolveHostnames, watched.announceHostnames) = (true, true) }
+      if !configuration.discovers { try file.restore(into: &monitoring) }
+      if configuration.discovers { (monitoring.resolveHostnames, monitoring.announceHostnames) = (true, true) }
     } catch {
       // The members' own promises protect the data, so their sentinel may start over, as on a new disk.
       guard !decidesItself, members.count > 1, Self.setAside(file.own, error, configuration, node) else { throw error }
     }
-    watched.masters.removeAll { $0.name != settings.name }
+    monitoring.masters.removeAll { $0.name != settings.name }
     // SENTINEL REMOVE lasts until the process ends: a member without a sentinel would lead without asking.
-    if watched.masters.isEmpty { watched.masters = declared }
-    guard let master = watched.masters.first else { return nil }
+    if monitoring.masters.isEmpty { monitoring.masters = declared }
+    guard let master = monitoring.masters.first else { return nil }
     let primary = ServerAddress(host: master.host, port: master.port)
     saved =
-      watched.myID == nil
+      monitoring.myID == nil
       ? nil : members.contains(primary) ? .init(primary: primary, configEpoch: master.configEpoch) : nil
     if !members.contains(primary), let first = members.first {
       // The saved primary is no longer in the list.
-      watched.masters[0].host = first.host
-      watched.masters[0].port = first.port
+      monitoring.masters[0].host = first.host
+      monitoring.masters[0].port = first.port
     }
-    watched.meet(members, own: own, sentinelPort: { $0 + distance })
+    monitoring.meet(members, own: own, sentinelPort: { $0 + distance })
     var options = NodeHost.Options(identity: ProcessIdentity.make(configurationFile: ""))
     options.log = node.options.log
     options.environment = node.options.environment
     options.clock = node.clock
     options.encryption.shared = node.security
-    sentinel = SentinelHost(configuration: port, sentinel: watched, state: file, options: options, onExit: { _ in })
+    sentinel = SentinelHost(configuration: port, sentinel: monitoring, state: file, options: options, onExit: { _ in })
     // Members of a quorum wait for their sentinels, and report why these do not elect a leader.
     if !decidesItself {
       sentinel.onRefusal = (

@@ -16,7 +16,7 @@ final class SentinelScripts: @unchecked Sendable {
       let processID = try ChildProcess.spawn(path, arguments: [path] + arguments)
       running.append((id, processID))
       host.laterEvent { $0.scriptStarted(id, processID: Int64(processID), now: $1) }
-      watch()
+      schedulePoll()
     } catch {
       host.laterEvent { $0.scriptEnded(id, exitCode: 127, signal: SentinelScripts.notStarted, now: $1) }
     }
@@ -28,7 +28,7 @@ final class SentinelScripts: @unchecked Sendable {
     ChildProcess.kill(script.processID)
   }
 
-  private func watch() {
+  private func schedulePoll() {
     guard timer == nil, !running.isEmpty else { return }
     timer = host.loop.schedule(inMilliseconds: 50) { self.poll() }
   }
@@ -41,7 +41,7 @@ final class SentinelScripts: @unchecked Sendable {
       ended.append((script.id, status))
       return true
     }
-    watch()
+    schedulePoll()
     for (id, status) in ended {
       let signal = status & 0x7f
       host.event { $0.scriptEnded(id, exitCode: signal == 0 ? status >> 8 & 0xff : 0, signal: signal, now: $1) }

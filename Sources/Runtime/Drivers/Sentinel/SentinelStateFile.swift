@@ -15,7 +15,7 @@ package import TernSentinel
 /// file is removed as soon as the configuration file has its contents. So where both exist, the separate file is the
 /// later one.
 package final class SentinelStateFile: Sendable {
-  enum Place: Hashable, Sendable {
+  enum Storage: Hashable, Sendable {
     case configuration(String)
     case own
   }
@@ -29,7 +29,7 @@ package final class SentinelStateFile: Sendable {
   }
 
   private struct State: Sendable {
-    var place: Place
+    var storage: Storage
     var leftover = Leftover.absent
     /// The lines of the configuration file as they were last read or written.
     var configured: [SentinelDirectiveLine] = []
@@ -55,10 +55,10 @@ package final class SentinelStateFile: Sendable {
     own = FilePaths.join(configuration.dir.path, "tern-sentinel-\(configuration.ports.main).state")
     logLevel = configuration.loglevel.rawValue
     fallsBack = configuration.ternSentinelState == .auto
-    state = Mutex(State(place: Self.place(configuration.ternSentinelState, configurationFile)))
+    state = Mutex(State(storage: Self.storage(configuration.ternSentinelState, configurationFile)))
   }
 
-  private static func place(_ choice: SentinelStateLocation, _ configurationFile: String?) -> Place {
+  private static func storage(_ choice: SentinelStateLocation, _ configurationFile: String?) -> Storage {
     guard let file = configurationFile else { return .own }
     switch choice {
     case .file: return .configuration(file)
@@ -70,7 +70,7 @@ package final class SentinelStateFile: Sendable {
     }
   }
 
-  var place: Place { state.withLock { $0.place } }
+  var storage: Storage { state.withLock { $0.storage } }
 
   /// Merges the state of an earlier run into the configuration. Call this once, before the first `write`.
   package func restore(into configuration: inout SentinelConfiguration) throws(StartError) {
@@ -86,7 +86,7 @@ package final class SentinelStateFile: Sendable {
     } catch {
       throw StartError("Fatal: the sentinel's state can't be read: \(error)", file: own)
     }
-    configuration.restore(saved, isCurrent: place == .own)
+    configuration.restore(saved, isCurrent: storage == .own)
   }
 
   /// Whether `write` takes users.
@@ -113,11 +113,11 @@ package final class SentinelStateFile: Sendable {
   /// A master that is described in an included file stays there: repeated in the including file, it would no longer
   /// follow the user's changes.
   private func leaveIncludedMasters(_ configuration: SentinelConfiguration) {
-    guard fallsBack, case .configuration(let path) = place,
+    guard fallsBack, case .configuration(let path) = storage,
       let text = try? files.contents(of: path, byteCountMax: ConfigurationFiles.bytesMax),
       !configuration.masters.allSatisfy({ SentinelConfiguration.monitors($0.name, file: text) })
     else { return }
-    state.withLock { $0.place = .own }
+    state.withLock { $0.storage = .own }
   }
 
   private func read() throws(StartError) -> [UInt8]? {
@@ -135,7 +135,7 @@ package final class SentinelStateFile: Sendable {
   ///   - users: the words after `user`, for all users
   ///   - warn: logs a line
   func write(_ lines: [SentinelDirectiveLine], users: [[[UInt8]]]? = nil, warn: (String) -> Void) -> String? {
-    guard case .configuration(let path) = place else { return writeOwn(lines, users) }
+    guard case .configuration(let path) = storage else { return writeOwn(lines, users) }
     let (configuredUsers, environment) = state.withLock { ($0.configuredUsers, $0.environment) }
     func text(_ old: [UInt8]) throws(ConfigurationReason) -> [UInt8] {
       let new: [UInt8] = SentinelConfiguration.rewritten(file: old, state: lines)
@@ -151,7 +151,7 @@ package final class SentinelStateFile: Sendable {
     // A failed write may leave a file, too.
     state.withLock { $0.leftover = $0.leftover == .absent ? .present : $0.leftover }
     if let second = writeOwn(lines, users) { return "\(failure); \(second)" }
-    state.withLock { $0.place = .own }
+    state.withLock { $0.storage = .own }
     warn("The configuration file can't be rewritten: \(failure). From now on the sentinel's state is in \(own)")
     return nil
   }

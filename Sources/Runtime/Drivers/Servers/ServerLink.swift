@@ -210,7 +210,7 @@ final class ServerLink: @unchecked Sendable {
   private func scheduleSend() {
     guard isReady, !isSendScheduled else { return }
     isSendScheduled = true
-    // Also sends what other tasks add in the same turn of the loop.
+    // Also sends what other tasks add in the same iteration of the loop.
     reactor.execute { self.sendAll() }
   }
 

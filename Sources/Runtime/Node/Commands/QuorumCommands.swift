@@ -43,7 +43,8 @@ enum QuorumCommands {
               "change",
               .oneOf([
                 CommandArgument(
-                  "add", .block([CommandArgument("add", .pureToken, token: "ADD"), CommandArgument("member", .string)])),
+                  "add",
+                  .block([CommandArgument("add", .pureToken, token: "ADD"), CommandArgument("member", .string)])),
                 CommandArgument(
                   "remove",
                   .block([CommandArgument("remove", .pureToken, token: "REMOVE"), CommandArgument("member", .string)])),

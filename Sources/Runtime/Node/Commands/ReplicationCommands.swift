@@ -176,8 +176,8 @@ enum ReplicationCommands {
     let id = Int(call.session.id)
     node.replicas.add(call.session)
     call.engine.effects.commit()
-    // Other clients may have written in this turn. Notify everything that waits for the log to grow before the machine
-    // learns the new end.
+    // Other clients may have written during this hold of the node's lock. Notify everything that waits for the log to
+    // grow before the machine learns the new end.
     node.afterCommands()
     let actions = ask(node, id, call.reply.count > 0)
     if let replica = node.downstream.replica(id) {

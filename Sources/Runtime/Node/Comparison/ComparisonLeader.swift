@@ -35,6 +35,18 @@ struct ComparisonFacts {
 /// starts over with each leadership. `MemberComparison` is the other side.
 ///
 /// It runs one `ComparisonRound` at a time, when a member has asked for one or the `ComparisonSchedule` says so.
+///
+/// The members compare their data in five steps.
+///
+/// 1. The leader begins a round, either on request or on schedule (this file and `ComparisonSchedule.swift`).
+/// 2. The leader inserts the round's message into the replication stream of each follower, at the same log offset in
+///    all streams (`DownstreamMachine+Inserts.swift`).
+/// 3. Each member takes a snapshot at that offset (`MemberComparison.swift`). A `DigestJob` computes checksums of the
+///    snapshot in the background, with limited processor time (`DigestPace.swift`).
+/// 4. The leader compares the members' checksums. If they differ, it asks the members for lists of the keys concerned.
+///    It then determines the result (`ComparisonRound.swift`).
+/// 5. A difference raises an alarm on each member, which lasts until a later comparison shows that the members agree
+///    (`ComparisonFindings.swift`).
 struct ComparisonLeader {
   struct Delivery: Hashable {
     let link: Int

@@ -6,18 +6,18 @@ struct ComparisonSchedule {
   /// Followers usually connect together, and one comparison should cover them all.
   private static let newcomerDelay: Int64 = 5000
   private static let periodWhileChanging: Int64 = 60_000
-  /// A snapshot keeps overwritten data in memory, so a round is followed by a rest this many times as long.
-  private static let restFactor: Int64 = 10
-  private static let replacementRestMax: Int64 = 3_600_000
+  /// A snapshot keeps overwritten data in memory, so a round is followed by a pause this many times as long.
+  private static let pauseFactor: Int64 = 10
+  private static let replacementPauseMax: Int64 = 3_600_000
 
   /// When the first follower connected that no round has included yet.
   private var newcomerAt: Int64?
   private var periodStart: Int64?
   /// The end of the data in the last round that all participants have completed.
   private var comparedOffset: Int64?
-  private var restsUntil: Int64 = .min
+  private var pausedUntil: Int64 = .min
   /// Doubles each time that data are replaced, so that a fault which a copy does not cure causes few full syncs.
-  private var replacementRest: Int64 = 0
+  private var replacementPause: Int64 = 0
 
   mutating func noteNewcomer(now: Int64) {
     newcomerAt = newcomerAt ?? now
@@ -25,7 +25,7 @@ struct ComparisonSchedule {
   }
 
   func isDue(_ facts: ComparisonFacts) -> Bool {
-    guard facts.now >= restsUntil else { return false }
+    guard facts.now >= pausedUntil else { return false }
     let isEnabled: Bool = facts.checkInterval > 0
     // Only a comparison ends an alarm, so that one happens even if the regular ones are turned off.
     if let newcomerAt, facts.now - newcomerAt >= Self.newcomerDelay, isEnabled || facts.hasAlarm { return true }
@@ -43,10 +43,10 @@ struct ComparisonSchedule {
   mutating func noteEnd(of round: ComparisonRound, with result: ComparisonResult, now: Int64) {
     if round.hasAllSums { comparedOffset = round.offset }
     if result.replacesData {
-      replacementRest = min(max(Self.newcomerDelay, 2 * replacementRest), Self.replacementRestMax)
+      replacementPause = min(max(Self.newcomerDelay, 2 * replacementPause), Self.replacementPauseMax)
     } else if result.absences.isEmpty {
-      replacementRest = 0
+      replacementPause = 0
     }
-    restsUntil = now + max(Self.restFactor * (now - round.beganAt), replacementRest)
+    pausedUntil = now + max(Self.pauseFactor * (now - round.beganAt), replacementPause)
   }
 }

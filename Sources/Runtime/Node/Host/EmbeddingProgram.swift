@@ -31,7 +31,7 @@ package struct EmbeddingProgram {
   /// Whether the mirror's target is a single server; nil until this node's own mirror has asked it.
   package var isTargetUnsharded: Bool?
 
-  /// The program may return to a place in the log, so the log must be written even if nothing else needs it.
+  /// The program may return to a position in the log, so the log must be written even if nothing else needs it.
   var needsLog: Bool { feeds.isUsed || positions.isUsed }
 
   init(_ engine: Engine, _ effects: EffectList) {

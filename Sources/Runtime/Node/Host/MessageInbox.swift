@@ -5,7 +5,7 @@ internal import Synchronization
 ///
 /// A message arrives before its transaction is in the log. It then gets the log's offset (`stamp`), and becomes ready
 /// when the log is committed up to there (`release`). The limits count all messages, ready or not. Beyond them the
-/// oldest are dropped, and a gap takes their place.
+/// oldest are dropped, and the subscriber receives a gap instead.
 package final class MessageInbox: Sendable {
   package enum Item: Sendable {
     case message([UInt8], channel: [UInt8])

@@ -1,7 +1,7 @@
 package import TernEngine
 internal import TernReplication
 
-/// Places in the log, for the embedding program: its tokens, its waits for the disk, and its change feeds.
+/// Positions in the log, for the embedding program: its tokens, its waits for the disk, and its change feeds.
 extension NodeCore {
   /// The position of this node's data.
   package var position: HistoryPosition { HistoryPosition(replid: "\(history.replid)", offset: engine.log.endOffset) }
@@ -82,7 +82,7 @@ extension NodeCore {
   /// Whether a position that `openFeed` has not found may still arrive. This node follows another one, which may be
   /// ahead, or may know the history under a name that has not arrived here.
   package func mayComeTo(_ position: LogPosition) -> Bool {
-    guard leaderPlace != .here, position.offset >= 0, position.offset < .max else { return false }
+    guard leaderAddress != .here, position.offset >= 0, position.offset < .max else { return false }
     if case .full(.tooOld)? = decision(on: position) { return false }
     return true
   }
@@ -123,7 +123,7 @@ extension NodeCore {
   /// Passes committed messages to the program. A follower asks its leader about the others, which is faster than the
   /// next beat.
   ///
-  /// - Parameter stamps: no unit is open, so new messages have their place in the log
+  /// - Parameter stamps: Whether no unit is open, so that new messages can be given their position in the log.
   package func deliverMessages(stamps: Bool = true) {
     if stamps { program.subscriptions.stamp(dataEnd) }
     let committed: Int64? = offersQuorum ? quorum?.point.confirmed : nil

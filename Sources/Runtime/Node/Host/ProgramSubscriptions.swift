@@ -3,7 +3,7 @@ internal import TernEngine
 /// The subscriptions of the embedding program.
 ///
 /// A client's messages are held by `Holding`, which disconnects the client when the leader changes. These subscriptions
-/// must last, so they follow the rule of the change feeds: a message waits until its place in the log is committed,
+/// must last, so they follow the rule of the change feeds: a message waits until its position in the log is committed,
 /// under whichever leader. If a full sync replaces the log first, the message is dropped and the subscriber gets a gap
 /// (rule 10).
 package final class ProgramSubscriptions: NodePart {

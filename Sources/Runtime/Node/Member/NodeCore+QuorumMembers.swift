@@ -121,7 +121,9 @@ extension NodeCore {
       stepQuorum { $0.fence(epoch, released: released, now: steadyTime, request: request) }
     case .promote(let epoch, let position, let boots):
       let request: QuorumRequest = quorum.requests.open(for: .session(session.id))
-      stepQuorum { $0.promote(epoch, answered: position, boots: boots, isLoading: data.isOnlyInFiles, request: request) }
+      stepQuorum {
+        $0.promote(epoch, answered: position, boots: boots, isLoading: data.isOnlyInFiles, request: request)
+      }
     case .follow(let epoch, let host, let port):
       let request: QuorumRequest = quorum.requests.open(for: .session(session.id))
       stepQuorum { $0.follow(epoch, host: host, port: port, request: request) }

@@ -71,7 +71,7 @@ extension NodeCore {
   /// Clients were taken back without the target.
   package var hasAbandonedTarget: Bool { relocationText == Self.abandonment }
 
-  /// Marks a target as the place where the clients of this history are.
+  /// The value that is stored in a mirror's target to record that the clients of this history have been sent there.
   package var switchMark: String { "2 \(history.replid) \(engine.log.endOffset)" }
 
   /// Whether this node has made the mark, and nothing was written here since.

@@ -9,10 +9,10 @@ internal import TernReplication
 /// modules. So a Redis proves that it has a module by loading an RDB with the module's data. Otherwise it refuses that
 /// RDB, and names the module itself.
 ///
-///     event                                 Tern without the module          Redis without a proof
-///     a write of the module                 is disconnected                  is disconnected; during a full sync, at its end
-///     PSYNC from before such a write        gets a full sync                 gets a full sync
-///     PSYNC while the data need it          is refused                       gets the RDB, which is its proof
+///     event                            Tern without the module   Redis without a proof
+///     a write of the module            is disconnected           is disconnected; during a full sync, at its end
+///     PSYNC from before such a write   gets a full sync          gets a full sync
+///     PSYNC while the data need it     is refused                gets the RDB, which is its proof
 ///
 /// While a voter without the module is connected, the leader refuses the write instead. So a rolling upgrade cannot
 /// cost the quorum.

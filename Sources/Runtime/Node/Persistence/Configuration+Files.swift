@@ -31,11 +31,11 @@ extension Configuration {
 
   /// For a node that refuses damaged files.
   package var restoreAdvice: String {
-    let place: String = Credentials.hidden(in: backup.directory)
+    let location: String = Credentials.hidden(in: backup.directory)
     return
       """
       move the data files away and start with '--restore \
-      \(place.isEmpty ? "FOLDER' from a backup or a copy" : "\(place)'")
+      \(location.isEmpty ? "FOLDER' from a backup or a copy" : "\(location)'")
       """
   }
 }

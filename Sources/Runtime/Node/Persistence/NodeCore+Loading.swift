@@ -20,7 +20,7 @@ extension NodeCore {
     return makeJob(isAOFBase: false, isForked: false)
   }
 
-  /// DEBUG RELOAD has read a file. Returns whether its keys may take the place of those in `job`.
+  /// DEBUG RELOAD has read a file. Returns whether its keys may replace the keys in `job`.
   ///
   /// - Parameter isSame: the file was saved from `job`. Otherwise it may contain anything, and the log does not reflect
   ///   it.

@@ -11,8 +11,8 @@ extension NodeCore {
 
   private var isStartingMember: Bool { quorum?.hasStarted == false && configuration.hasFellowMembers }
 
-  /// A scan whose marks are the places for `takeLoadedCheckpoint`. It has none unless the node is a member that is
-  /// starting.
+  /// A scan whose marks are the positions at which the loader calls `takeLoadedCheckpoint`. The scan has no marks
+  /// unless the node is a member that is starting.
   package func checkpointScan(for plan: AOFLoadPlan) -> AOFLogScan {
     isStartingMember ? AOFLogScan(markPositions: Self.checkpointDistances.map { plan.byteCount - $0 }) : AOFLogScan()
   }

@@ -9,17 +9,19 @@ internal import TernReplication
 /// replica's history (`ReplicationOrigin`). So the replica followed this node, and has the lost data. All other
 /// replicas are synced, as in Redis. While a replica waits:
 ///
-///     keys here | sentinel | files gone | clients                        | until
-///     ----------+----------+------------+--------------------------------+---------------------------------------------------
-///     none      | yes      |            | get EMPTYSTART                 | the sentinels have promoted the replica, and made this one its
-///               |          |            |                                | replica
-///     none      | no       | yes        | get EMPTYSTART                 | an operator decides. From a replica of Tern, the data
-///               |          |            |                                | are taken back instead
-///     none      | no       | no         | are served                     | no sentinel has come within 5 seconds of the start
-///     some      | yes      |            | are served, sentinels' PING is | the sentinels have promoted the replica
-///               |          |            | refused                        |
-///     some      | no       | yes        | are served                     | an operator decides, or the replica stops asking
-///     some      | no       | no         | are served                     | no sentinel has come within 5 seconds of the start
+///     keys here | sentinel | files gone | clients            | until
+///     ----------+----------+------------+--------------------+-------------------------------------------------------
+///     none      | yes      |            | get EMPTYSTART     | the sentinels have promoted the replica, and made this
+///               |          |            |                    | node its replica
+///     none      | no       | yes        | get EMPTYSTART     | an operator decides. From a replica of Tern, the data
+///               |          |            |                    | are taken back instead
+///     none      | no       | no         | are served         | no sentinel has come within 5 seconds of the start
+///     some      | yes      |            | are served, but a  | the sentinels have promoted the replica
+///               |          |            | sentinel's PING is |
+///               |          |            | refused            |
+///     some      | no       | yes        | are served         | an operator decides, or the replica stops asking
+///     some      | no       | no         | are served         | no sentinel has come within 5 seconds of the start
+///
 /// A replica without keys waits for at most those 5 seconds, and no client is refused because of it.
 ///
 /// To take its data back, the primary is for one full sync a replica of the replica that has the most. Only Tern's
@@ -34,7 +36,7 @@ final class SafeStart: NodePart {
   /// emptied when it returns.
   private var waiting: [String: Waiter] = [:]
   /// When a sentinel was last subscribed here, in `steadyTime`. Refused sentinels reconnect from time to time.
-  private var watchedAt: Int64 = .min / 2
+  private var monitoredAt: Int64 = .min / 2
   /// The error for replicas while one of them asks.
   private(set) var waitingReason: String?
   /// The error for clients; nil while they are served.
@@ -63,7 +65,7 @@ final class SafeStart: NodePart {
   private static let silenceMilliseconds: Int64 = 15_000
   /// A silent replica may also have been promoted. Then the sentinels wait until this node has answered PING for 8
   /// seconds, and make it a replica.
-  private static let watchedSilenceMilliseconds: Int64 = 5000
+  private static let monitoredSilenceMilliseconds: Int64 = 5000
   /// Before that, writes of clients would be lost.
   private static let demotionMilliseconds: Int64 = 18_000
 
@@ -84,9 +86,9 @@ final class SafeStart: NodePart {
     if !keepsWaiters { emptySince = nil }
   }
 
-  private func isWatchedBySentinel(now: Int64) -> Bool {
-    if engine.pubsub.subscriberCount(Array("__sentinel__:hello".utf8)) > 0 { watchedAt = now }
-    return now - watchedAt < Self.sentinelMilliseconds
+  private func isMonitoredBySentinel(now: Int64) -> Bool {
+    if engine.pubsub.subscriberCount(Array("__sentinel__:hello".utf8)) > 0 { monitoredAt = now }
+    return now - monitoredAt < Self.sentinelMilliseconds
   }
 
   /// Returns why a replica that asks for `offset` of a history from an earlier start must wait; nil if it need not.
@@ -98,7 +100,7 @@ final class SafeStart: NodePart {
     // One history with data in 14 has such a length, too. With a sentinel it is always chance, as its messages are in
     // the stream.
     let hasOnlyKeepalives: Bool =
-      (offset - 1).isMultiple(of: DownstreamMachine.keepaliveBytes) && !isWatchedBySentinel(now: now)
+      (offset - 1).isMultiple(of: DownstreamMachine.keepaliveBytes) && !isMonitoredBySentinel(now: now)
     let hasData = !downstream.saysItIsEmpty(Int(session.id)) && !hasOnlyKeepalives
     guard keepsWaiting(hasData: hasData, isKnown: waiting[name] != nil, age: now - since, now: now) else { return nil }
     waiting[name] = .init(
@@ -106,8 +108,9 @@ final class SafeStart: NodePart {
       address: downstream.isTern(Int(session.id)) ? ServerAddress(name) : nil)
     let reason =
       waitingReason
-      ?? "this primary started empty, and the replica at \(session.peerHost) has data of the history \(printable(history)) up to "
-      + "offset \(offset - 1): fail over to it, or let it be emptied by CONFIG SET tern-safe-start no"
+      ?? "this primary started empty, and the replica at \(session.peerHost) has data of the history "
+      + "\(printable(history)) up to offset \(offset - 1): fail over to it, or let it be emptied by "
+      + "CONFIG SET tern-safe-start no"
     if waitingReason == nil {
       waitingReason = reason
       log(.warning, "Replica \(name) is kept waiting: \(reason)")
@@ -121,7 +124,7 @@ final class SafeStart: NodePart {
   private func keepsWaiting(hasData: Bool, isKnown: Bool, age: Int64, now: Int64) -> Bool {
     guard isKnown || age <= Self.returnMilliseconds else { return false }
     if age < Self.sentinelMilliseconds { return true }
-    return hasData && (isWatchedBySentinel(now: now) || hasLostFiles)
+    return hasData && (isMonitoredBySentinel(now: now) || hasLostFiles)
   }
 
   /// Applies the table above. Sentinels and replicas may have come or gone.
@@ -130,16 +133,18 @@ final class SafeStart: NodePart {
   ///   been kept waiting
   func review(isOn: Bool, now: Int64) -> (hasChanged: Bool, source: ServerAddress?)? {
     guard let waitingReason else { return nil }
-    let isWatched = isWatchedBySentinel(now: now)
-    let silence = isWatched ? Self.watchedSilenceMilliseconds : Self.silenceMilliseconds
+    let isMonitored = isMonitoredBySentinel(now: now)
+    let silence = isMonitored ? Self.monitoredSilenceMilliseconds : Self.silenceMilliseconds
     let waiting = self.waiting.values.filter { isOn && now - $0.askedAt <= silence }
     let hasData = waiting.contains(where: \.hasData)
     let awaitsDemotion =
-      isOn && isWatched && self.waiting.values.contains { $0.hasData && now - $0.askedAt <= Self.demotionMilliseconds }
-    let isClosed = (hasData || awaitsDemotion) && keyCount + engine.definitionCount == 0 && (isWatched || hasLostFiles)
+      isOn && isMonitored
+      && self.waiting.values.contains { $0.hasData && now - $0.askedAt <= Self.demotionMilliseconds }
+    let isClosed =
+      (hasData || awaitsDemotion) && keyCount + engine.definitionCount == 0 && (isMonitored || hasLostFiles)
     // Without a source, an operator or a sentinel must decide.
     let source: ServerAddress? =
-      isClosed && !isWatched && !hasReclaimFailed
+      isClosed && !isMonitored && !hasReclaimFailed
       ? waiting.filter(\.hasData).max { $0.offset < $1.offset }?.address : nil
     let text: String = source == nil ? "EMPTYSTART \(waitingReason)" : Self.reclaimText
     if engine.settings.emptyStartText != text { engine.settings.emptyStartText = text }
@@ -149,7 +154,7 @@ final class SafeStart: NodePart {
       log(.warning, isClosed ? "Clients are not served: \(waitingReason)" : "Clients are served again.")
       reason = isClosed ? waitingReason : nil
     }
-    if hasData && isWatched { engine.gates.insert(.passedOver) } else { engine.gates.remove(.passedOver) }
+    if hasData && isMonitored { engine.gates.insert(.passedOver) } else { engine.gates.remove(.passedOver) }
     if waiting.isEmpty, !isClosed { self.waitingReason = nil }
     return (hasChanged, now - (emptySince ?? now) >= Self.sentinelMilliseconds ? source : nil)
   }
@@ -186,7 +191,7 @@ extension ReplicationOrigin {
   init(_ identity: NodeCore.Identity, _ configuration: Configuration) {
     let host = configuration.replicaAnnounceIP ?? identity.machineMark
     let port = configuration.replicaAnnouncePort > 0 ? configuration.replicaAnnouncePort : configuration.linkPort
-    self.init(place: port > 0 ? "\(host):\(port)" : identity.runID, start: identity.runID)
+    self.init(address: port > 0 ? "\(host):\(port)" : identity.runID, start: identity.runID)
   }
 }
 

@@ -278,7 +278,7 @@ extension NodeCore {
     case unknown(String)
   }
 
-  package var leaderPlace: LeaderAddress {
+  package var leaderAddress: LeaderAddress {
     if !isReplica { return .here }
     if let primary = upstream.primary { return .at(host: primary.host, port: primary.port) }
     return .unknown(leaderAbsence.map(QuorumNode.addingRemedy) ?? "this member waits for an election")

@@ -1,4 +1,5 @@
-/// The place of a node among others. `NodeCore+Roles.swift` has the transitions.
+/// What a node is in relation to other nodes, such as a primary or a replica. `NodeCore+Roles.swift` has the
+/// transitions.
 package enum NodeRole: Hashable, Sendable {
   case primary
   case replica

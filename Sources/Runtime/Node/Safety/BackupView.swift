@@ -16,22 +16,22 @@ package struct BackupView {
   }
 
   /// nil for a leader that has committed nothing yet.
-  func turn(now: Int64) -> BackupLeadership? {
+  func leadership(now: Int64) -> BackupLeadership? {
     let origin: BackupOrigin = BackupOrigin(
       replid: "\(node.history.replid)", cluster: node.leads ? node.clusterID ?? "-" : "-")
-    var turn: BackupLeadership = BackupLeadership(
+    var leadership: BackupLeadership = BackupLeadership(
       number: node.backup.turn, origin: origin, logEnd: node.engine.log.endOffset, now: now, rules: rules)
-    turn.formerReplid = node.history.secondReplidOffset < 0 ? "" : "\(node.history.replid2)"
-    turn.fullSyncs = node.downstream.fullSyncs
+    leadership.formerReplid = node.history.secondReplidOffset < 0 ? "" : "\(node.history.replid2)"
+    leadership.fullSyncs = node.downstream.fullSyncs
     let budget: MemoryBudget = node.memoryBudget
-    turn.freeBytes = budget.freeBytes
-    turn.affordsSnapshot = budget.affordsSnapshots
-    guard node.leads else { return turn }
+    leadership.freeBytes = budget.freeBytes
+    leadership.affordsSnapshot = budget.affordsSnapshots
+    guard node.leads else { return leadership }
     guard let machine = node.quorum?.machine, let committed = machine.committed else { return nil }
-    turn.epoch = Int64(clamping: node.leadingEpoch ?? 0)
-    turn.committed = committed
-    turn.hasLease = machine.holdsLease(now: node.steadyTime)
-    return turn
+    leadership.epoch = Int64(clamping: node.leadingEpoch ?? 0)
+    leadership.committed = committed
+    leadership.hasLease = machine.holdsLease(now: node.steadyTime)
+    return leadership
   }
 
   private var rules: BackupRules {

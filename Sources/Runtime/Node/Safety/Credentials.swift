@@ -1,4 +1,4 @@
-/// Keeps the keys in a backup's place out of logs and errors.
+/// Keeps the secret keys that a backup's location may contain out of logs and errors.
 package enum Credentials {
   /// Replaces the values in rclone's connection strings, as in `:s3,secret_access_key=***:bucket`.
   package static func hidden(in text: String) -> String {

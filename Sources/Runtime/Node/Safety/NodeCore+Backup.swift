@@ -50,19 +50,19 @@ extension NodeCore {
   }
 
   /// Called at each tick.
-  func watchBackup() {
+  func checkBackupProgress() {
     if let line: String = backup.watchdog.tick(now: steadyTime) { log(.warning, line) }
   }
 
   /// nil unless this node should write the backup. The backup's machine asks at each of its steps.
-  package func backupTurn(now: Int64) -> BackupLeadership? {
+  package func backupLeadership(now: Int64) -> BackupLeadership? {
     backup.watchdog.noteStep()
     guard BackupView(self).mayWrite else { return nil }
     setTime(now)
     startLogging()
     afterCommands()
     if !backup.hasMarks { markForBackup() }
-    return BackupView(self).turn(now: now)
+    return BackupView(self).leadership(now: now)
   }
 
   package func beginBackupSnapshot(now: Int64) -> RDBJob {

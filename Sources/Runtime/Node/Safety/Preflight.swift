@@ -15,9 +15,9 @@ struct Preflight {
     "notify-keyspace-events", "tern-forward", "tern-quorum-timeout", "tern-election-timeout", "tern-script-time-limit",
     "tern-script-memory-limit", "tern-script-undo-on-error", "tern-backup-keep",
   ]
-  /// Only their presence is compared, since members may reach one place by different names, and a name may contain a
-  /// secret.
-  private static let places: [String] = ["tern-backup-dir", "mirror-to"]
+  /// The directives that name a backup location or a mirror's target. Only their presence is compared, since members
+  /// may reach one location by different names, and a name may contain a secret.
+  private static let locationSettings: [String] = ["tern-backup-dir", "mirror-to"]
 
   /// The configuration or the users have changed since they were last described.
   var areSettingsStale: Bool = true
@@ -99,7 +99,7 @@ struct Preflight {
     // Without the passwords, which a digest would expose to guessing.
     let users: [UInt8] = node.engine.access.sortedUsers.flatMap { $0.name + [0] + $0.limits + [$0.rights.isOn ? 0 : 1] }
     var pairs: [(name: String, value: String)] =
-      compared.map { ($0, value($0)) } + places.map { ($0, value($0).isEmpty ? "" : "set") }
+      compared.map { ($0, value($0)) } + locationSettings.map { ($0, value($0).isEmpty ? "" : "set") }
     pairs.append(("modules", node.modules.all.map(\.name).sorted().joined(separator: ",")))
     pairs.append(("users", "#" + printable(PasswordHash.of(users), count: 12)))
     return pairs.map { "\($0.name)=\($0.value.isEmpty ? "none" : $0.value)" }.joined(separator: " ")

@@ -2,7 +2,7 @@ internal import TernEngine
 
 /// How busy a node's event loops are together, for INFO.
 package struct EventLoopUsage: Sendable {
-  /// The number of turns of the event loop. Each one handles all ready connections, then waits.
+  /// The number of iterations of the event loop. Each iteration handles all ready connections, then waits.
   package private(set) var passes: Int64 = 0
   /// Processor time.
   package private(set) var busyNanoseconds: Int64 = 0

@@ -8,7 +8,7 @@ package struct NodeStatus {
 
   /// Whether this node leads, and no successor can have been elected before this steady time.
   package func hasLed(until time: Int64) -> Bool {
-    node.leaderPlace == .here && !(node.offersQuorum && node.lacksLease(time))
+    node.leaderAddress == .here && !(node.offersQuorum && node.lacksLease(time))
   }
 
   /// The fields of TERN STATUS, and of INFO (with the prefix `tern_`). Empty unless `tern-durability` is `quorum`.

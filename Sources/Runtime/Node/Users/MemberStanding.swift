@@ -2,7 +2,7 @@ internal import TernEngine
 import TernQuorum
 internal import TernReplication
 
-/// What `SharedUsers` needs to know about its member's place in the cluster. It only reads.
+/// What `SharedUsers` needs to know about its member's role and status in the cluster. It only reads.
 struct MemberStanding {
   /// How long a member without news from the cluster goes on serving asynchronous reads to shared users.
   private static let staleMillisecondsMax: Int64 = 1000

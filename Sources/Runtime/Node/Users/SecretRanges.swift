@@ -1,6 +1,6 @@
 internal import TernEngine
 
-/// The places of the log that describe users. A replica that is not a member gets as many spaces instead, so its
+/// The byte ranges of the log that describe users. A replica that is not a member gets as many spaces instead, so its
 /// offsets stay right.
 ///
 /// Parsing each replica's stream would not do: PSYNC may name any offset, also one in the middle of a command.
@@ -10,7 +10,7 @@ struct SecretRanges {
   /// More are only kept for the log in memory, and for connected replicas.
   private static let countMax: Int = 1024
 
-  /// The places before this offset are not known, so only members may continue from there.
+  /// The secret ranges before this offset are not known, so only members may continue from an earlier offset.
   private(set) var start: Int64
   private var ranges: [Range<Int64>] = []
   /// Entries that were executed but not located yet, and the start of a command before them.

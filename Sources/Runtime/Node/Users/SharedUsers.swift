@@ -9,6 +9,16 @@ import TernQuorum
 ///
 /// An earlier release drops that field when it rewrites its files. Each member therefore names the digest of its table
 /// in the handshake, and a leader with another one logs its whole table.
+///
+/// A change such as `ACL DELUSER ada`, sent to a follower, reaches all members in three steps.
+///
+/// 1. The follower forwards the command to the leader (`UserRouting.swift` in the engine). That file also makes a login
+///    on a follower wait until the follower has reached the leader's position in the log, so that the login sees the
+///    change.
+/// 2. The leader writes the change to the log as a message (this file). Replicas that are not members receive spaces
+///    instead of the message (`SecretRanges.swift`).
+/// 3. Each member applies the change on top of the users of its own configuration, and closes the connections of the
+///    deleted user (`UserOverrides.swift`).
 final class SharedUsers: NodePart {
   private let member: MemberStanding
   private let recent: RecentChanges

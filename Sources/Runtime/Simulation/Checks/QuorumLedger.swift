@@ -97,24 +97,24 @@ extension World {
   }
 
   /// After each event of a node.
-  func watch(_ node: SimulatedNode, _ core: NodeCore) {
+  func checkAfterEvent(_ node: SimulatedNode, _ core: NodeCore) {
     guard let machine = core.quorum?.machine else { return }
-    watchLog(of: node, core)
-    node.watchReadLeases()
-    node.watchData(core)
-    if node.watched.role != machine.role {
-      node.watched.role = machine.role
+    checkLog(of: node, core)
+    node.checkReadLeases()
+    node.checkData(core)
+    if node.checked.role != machine.role {
+      node.checked.role = machine.role
       ambush(node)
     }
-    if let alarm = core.quorum?.alarm, !node.watched.isAlarmed, !ledger.expectsAlarms {
+    if let alarm = core.quorum?.alarm, !node.checked.isAlarmed, !ledger.expectsAlarms {
       if ledger.disasters == 0 { ledger.note("\(node.name) raises an alarm: \(alarm)") }
       // An operator accepts the loss.
       after(100) { _ in node.take(["TERN", "DISCARD"]) }
     }
-    node.watched.isAlarmed = core.quorum?.alarm != nil
+    node.checked.isAlarmed = core.quorum?.alarm != nil
     guard case .leading(let epoch, _) = machine.role else { return }
-    if node.watched.epoch != epoch {
-      node.watched = CheckedIncarnation(role: machine.role, epoch: epoch)
+    if node.checked.epoch != epoch {
+      node.checked = CheckedIncarnation(role: machine.role, epoch: epoch)
       note("\(node.name) leads epoch \(epoch) from offset \(machine.logEnd)")
       ledger.note(leader: node.host, node.incarnation, of: epoch)
       if !node.votes { ledger.note("\(node.name) leads, although it does not vote") }
@@ -127,30 +127,30 @@ extension World {
         ledger.note("\(node.name) leads epoch \(epoch), and \(other.name) holds the lease of epoch \(lower)")
       }
     }
-    if node.watched.members != machine.membership.version {
-      node.watched.members = machine.membership.version
-      node.watched.membersEnd = machine.logEnd
+    if node.checked.members != machine.membership.version {
+      node.checked.members = machine.membership.version
+      node.checked.membersEnd = machine.logEnd
       let seated: Set<MemberName> = Set(machine.membership.names).subtracting(ledger.members?.names ?? [])
       for other in nodes where other.isUp && !other.votes && seated.contains(other.memberName ?? "") {
         ledger.note("\(other.name) has got a seat, although it does not vote")
       }
     }
-    if let committed = machine.committed, committed >= node.watched.membersEnd, let known = ledger.members,
+    if let committed = machine.committed, committed >= node.checked.membersEnd, let known = ledger.members,
       machine.membership.version > known.version
     {
       ledger.members = machine.membership
       note("members are now \(machine.membership.names.joined(separator: " "))")
     }
-    guard let committed = machine.committed, committed > node.watched.committed else { return }
+    guard let committed = machine.committed, committed > node.checked.committed else { return }
     if node.configuration.discovers, let cluster = core.clusterID {
       if ledger.cluster ?? cluster != cluster { ledger.note("\(node.name) leads a second cluster") }
       ledger.cluster = cluster
     }
     // The first time, compares everything that is there; later only new bytes.
     let from =
-      node.watched.committed < 0
-      ? core.engine.log.startOffset : max(node.watched.committed, core.engine.log.startOffset)
-    node.watched.committed = committed
+      node.checked.committed < 0
+      ? core.engine.log.startOffset : max(node.checked.committed, core.engine.log.startOffset)
+    node.checked.committed = committed
     guard from < committed, let bytes = core.engine.log.bytes(from: from, limit: Int(committed - from)) else { return }
     ledger.commit(bytes, from: from, by: node.name, epoch: epoch)
   }

@@ -16,7 +16,7 @@ enum LeaseRace: CaseIterable {
   case pendingWrites
   /// The other voters elect, while the leader still reaches a holder.
   case electionWithoutLeader
-  /// The leader's lease rests on a holder alone, and the leader then votes with the third member.
+  /// The leader's lease depends on a holder alone, and the leader then votes with the third member.
   case electionWithLeader, electionAfterRestart
   /// A holder misses its recall.
   case handover

@@ -20,7 +20,7 @@ extension SimulatedNode {
   func wantLease() { _ = findBasis() }
 
   /// Call this after each event. It includes suspended holders, whose programs may read before their nodes run again.
-  func watchReadLeases() {
+  func checkReadLeases() {
     guard configuration.discovers, world.ledger.violations.isEmpty else { return }
     for holder in world.nodes where holder.holdsReadLease {
       if holder === self {

@@ -14,7 +14,8 @@ final class ServedConnection {
   var isBlocked: Bool = false
   /// A replica that gets more of the log at the next tick.
   var isWindowFull: Bool = false
-  /// As of the end of the last turn. The driver does not see later changes either.
+  /// The number of input bytes that the next request needs, as of the end of the latest `executePending`. The driver
+  /// does not see later changes either.
   private var neededBytes: Int = 0
 
   init(_ session: Session, connection: Int) { (self.session, self.connection) = (session, connection) }
@@ -24,8 +25,9 @@ final class ServedConnection {
       && pending.count >= neededBytes
   }
 
-  /// One turn of the node's lock. Returns whether anything was consumed.
-  func takeTurn(_ core: NodeCore, now: Int64) -> Bool {
+  /// Executes the pending requests, as the driver does during one hold of the node's lock. Returns whether anything was
+  /// consumed.
+  func executePending(_ core: NodeCore, now: Int64) -> Bool {
     let consumed: Int = pending.withUnsafeBytes { core.receive(session, $0, now: now) }
     pending.removeFirst(min(consumed, pending.count))
     neededBytes = session.neededBytes

@@ -86,7 +86,7 @@ struct SimulatedDisk {
     }
     guard let (path, byteCount) = found.randomElement(using: &draws) else { return nil }
     let start = Int.random(in: 0...((byteCount - 1) / Self.blockBytes), using: &draws) * Self.blockBytes
-    let place: Int = Int.random(in: 0..<byteCount, using: &draws)
+    let offset: Int = Int.random(in: 0..<byteCount, using: &draws)
     var bytes: [UInt8] = read(path) ?? []
     isDamaged = true
     switch Int.random(in: 0..<7, using: &draws) {
@@ -94,12 +94,12 @@ struct SimulatedDisk {
       overwrite(start..<min(byteCount, start + Self.blockBytes), of: path, using: &draws)
       return "garbage in \(path), from offset \(start) on"
     case 2...3:
-      bytes[place] ^= 1 << UInt8.random(in: 0..<8, using: &draws)
+      bytes[offset] ^= 1 << UInt8.random(in: 0..<8, using: &draws)
       put(bytes, at: path)
-      return "a flipped bit in \(path), at offset \(place)"
+      return "a flipped bit in \(path), at offset \(offset)"
     case 4...5:
-      put(Array(bytes[..<place]), at: path)
-      return "only \(place) of \(byteCount) bytes of \(path)"
+      put(Array(bytes[..<offset]), at: path)
+      return "only \(offset) of \(byteCount) bytes of \(path)"
     default:
       try? files.base.remove(path)
       try? files.base.syncDirectory(FilePaths.parent(of: path))
@@ -107,7 +107,7 @@ struct SimulatedDisk {
     }
   }
 
-  /// Somebody has put the log of another member in the place of this one's.
+  /// Simulates an operator who replaces this member's log with the log of another member.
   mutating func replaceLog(byThatOf other: SimulatedDisk) {
     for path in (try? logConfiguration.paths(files.base)) ?? [] { try? files.base.remove(path) }
     for path in (try? logConfiguration.paths(other.files.base)) ?? [] { put(other.read(path) ?? [], at: path) }
@@ -204,10 +204,10 @@ struct SimulatedDisk {
   }
 
   /// The configuration with this disk's directory.
-  func placed(_ configuration: Configuration) -> Configuration {
-    var placed: Configuration = configuration
-    placed.dir.path = Self.directory
-    return placed
+  func withDirectory(_ configuration: Configuration) -> Configuration {
+    var adjusted: Configuration = configuration
+    adjusted.dir.path = Self.directory
+    return adjusted
   }
 
   var logConfiguration: AOFStore.Configuration { AOFStore.Configuration(directory: Self.directory) }

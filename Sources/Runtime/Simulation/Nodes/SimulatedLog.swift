@@ -16,7 +16,7 @@ final class SimulatedLog {
   private var store: AOFStore
   private let version: String
   private var announced = ("", "")
-  /// The log's name at the place from which on `pending` was taken.
+  /// The log's name at the position where `pending` begins.
   private var logID = ""
   /// Taken from the log, and not in the file yet.
   private var pending: [UInt8] = []
@@ -316,7 +316,7 @@ final class SimulatedLog {
     }
   }
 
-  /// The base is written, and takes its place.
+  /// Writes the new base file and installs it, unless the node postpones or discards the rewrite.
   func finishRewriting(_ base: AOFRewrite, _ core: NodeCore, now: Int64) {
     guard let rewrite, rewrite.base === base else { return }
     switch core.verdict(onBaseAt: rewrite.job.snapshot.logOffset) {

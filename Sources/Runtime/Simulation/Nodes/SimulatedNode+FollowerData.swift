@@ -27,17 +27,17 @@ struct ObservedData {
 /// Checks quorum rule 23: only the log changes a follower's data.
 extension SimulatedNode {
   /// After each event of a member. It only counts the keys, since comparing them would take too long here.
-  func watchData(_ core: NodeCore) {
-    let before: ObservedData = dataWatch
+  func checkData(_ core: NodeCore) {
+    let before: ObservedData = observedData
     let alarm: String? = core.quorum?.comparison.findings.alarm
-    dataWatch.position = ObservedData.Position(ofFollower: core)
-    dataWatch.keyCount = core.quorum?.keyCount ?? 0
-    dataWatch.isAlarmed = alarm != nil
+    observedData.position = ObservedData.Position(ofFollower: core)
+    observedData.keyCount = core.quorum?.keyCount ?? 0
+    observedData.isAlarmed = alarm != nil
     guard !world.ledger.hasDamagedData else { return }
     if let alarm, !before.isAlarmed { world.ledger.note("\(name) raises an alarm: \(alarm)") }
-    let hasSameLog: Bool = dataWatch.position != nil && dataWatch.position == before.position
-    guard hasSameLog, dataWatch.keyCount != before.keyCount else { return }
-    world.ledger.note("\(name) has gone from \(before.keyCount) to \(dataWatch.keyCount) keys outside the log")
+    let hasSameLog: Bool = observedData.position != nil && observedData.position == before.position
+    guard hasSameLog, observedData.keyCount != before.keyCount else { return }
+    world.ledger.note("\(name) has gone from \(before.keyCount) to \(observedData.keyCount) keys outside the log")
   }
 
   /// Runs a call of the program, and compares all keys of a follower before and after it.

@@ -31,9 +31,9 @@ package final class SimulatedNode: SimulatedProcess {
   /// Sees each effect first, and returns whether it has carried it out.
   var intercept: ((NodeEffect) -> Bool)?
   /// Which committed data of this run of the node were checked.
-  var watched = CheckedIncarnation()
-  var logWatch: CheckedLog = CheckedLog()
-  var dataWatch: ObservedData = ObservedData()
+  var checked = CheckedIncarnation()
+  var checkedLog: CheckedLog = CheckedLog()
+  var observedData: ObservedData = ObservedData()
   /// The memory of its machine; nil: no limit.
   var memoryBytes: Int?
   /// Otherwise it only believes in the limit.
@@ -150,9 +150,9 @@ package final class SimulatedNode: SimulatedProcess {
     deadlineTimer = nil
     isLogBusy = false
     log = nil
-    watched = CheckedIncarnation()
-    logWatch = CheckedLog()
-    dataWatch = ObservedData()
+    checked = CheckedIncarnation()
+    checkedLog = CheckedLog()
+    observedData = ObservedData()
     var random = SplitMix64(seed: world.random.next())
     let world = self.world
     let runID = (0..<5).map { _ in String(random.next() & 0xffff_ffff | 0x1_0000_0000, radix: 16).dropFirst() }.joined()
@@ -164,14 +164,14 @@ package final class SimulatedNode: SimulatedProcess {
     self.core = core
     core.process.memory.systemBytes = memoryBytes ?? 0
     world.onStart?(core)
-    var repair: DataRepair = DataRepair(disk.files, disk.placed(core.configuration), now: now, plants: plants)
+    var repair: DataRepair = DataRepair(disk.files, disk.withDirectory(core.configuration), now: now, plants: plants)
     memberName = repair.own
     let remembered = remembersWhenDown
     defer { for notice in repair.notices { world.note("\(name): \(notice.text)") } }
     do {
       if configuration.appendonly {
         log = try SimulatedLog(
-          disk, try repair.openLog(disk.placed(configuration).logFiles(tag: "1")), into: core, now: now)
+          disk, try repair.openLog(disk.withDirectory(configuration).logFiles(tag: "1")), into: core, now: now)
       } else {
         try repair.checkSnapshot()
         try disk.loadSnapshot(into: core)
@@ -298,7 +298,7 @@ package final class SimulatedNode: SimulatedProcess {
 
   private func execute(_ id: Int) {
     while let core, let entry = sessions[id], entry.hasInput {
-      let hasConsumed: Bool = entry.takeTurn(core, now: now)
+      let hasConsumed: Bool = entry.executePending(core, now: now)
       flush(entry.session)
       guard hasConsumed else { return }
     }
@@ -352,7 +352,7 @@ package final class SimulatedNode: SimulatedProcess {
       guard self.core === core else { return }
     }
     if let name = core.quorum?.configuration.own { memberName = name }
-    world.watch(self, core)
+    world.checkAfterEvent(self, core)
     let clock = world.monotonic(host)
     if let deadline = core.nextDeadline.map({ clock + max(1, $0 - now) }), deadline < deadlineTimer ?? .max {
       deadlineTimer = deadline

@@ -60,7 +60,7 @@ package struct OperationsTrial: Sendable {
     calm.diskLatency = 0...5
     let world: World = World(seed: seed, faults: calm)
     if !keepsTranscript { world.transcriptLinesMax = 0 }
-    return Trial.Report.watchingInvariants(in: world) {
+    return Trial.Report.observingInvariants(in: world) {
       var report: Trial.Report = Trial.Report(seed: seed)
       do throws(Trial.Violation) { try play(Operations(world, plants)) } catch { report.violations.append(error) }
       report.take(world)

@@ -56,7 +56,7 @@ struct JournalCheck {
   private static func number(_ value: RESPValue) -> Int { value.text.flatMap { Int($0.prefix { $0 != "." }) } ?? -1 }
 
   /// The databases in which a request has left its number.
-  private func places(of index: Int) -> [Int] {
+  private func databases(of index: Int) -> [Int] {
     contents.indices.filter { contents[$0].journal.contains(index) || contents[$0].locks.values.contains(index) }
   }
 
@@ -86,14 +86,14 @@ struct JournalCheck {
         if outcome != .refused { selected = outcome == .unknown ? selected + [database] : [database] }
         isSelectRefused = outcome == .refused || outcome == .unknown && isSelectRefused
       }
-      let places: [Int] = places(of: index)
-      if outcome == .refused, !places.isEmpty {
+      let databases: [Int] = databases(of: index)
+      if outcome == .refused, !databases.isEmpty {
         return conversation.violation(.refusal, "#\(index) was refused, but applied", at: index)
       }
-      if places.count > 1 { return conversation.violation(.order, "#\(index) was applied twice", at: index) }
-      if let place = places.first, !selected.contains(place) {
+      if databases.count > 1 { return conversation.violation(.order, "#\(index) was applied twice", at: index) }
+      if let database = databases.first, !selected.contains(database) {
         let text: String =
-          "#\(index) was applied in database \(place)" + (isSelectRefused ? ", after a refused SELECT" : "")
+          "#\(index) was applied in database \(database)" + (isSelectRefused ? ", after a refused SELECT" : "")
         return conversation.violation(isSelectRefused ? .refusal : .effect, text, at: index)
       }
       guard let reply = outcome.value, !selected.contains(where: { explains(contents[$0], reply, to: meaning, index) })
@@ -120,7 +120,7 @@ struct JournalCheck {
   private func tornTransaction() -> Trial.Violation? {
     for range in transactions {
       let appends: [Int] = range.filter { conversation.exchanges[$0].request.meaning == .append }
-      let applied: Int = appends.count { !places(of: $0).isEmpty }
+      let applied: Int = appends.count { !databases(of: $0).isEmpty }
       guard applied > 0, applied < appends.count else { continue }
       return conversation.violation(.effect, "a transaction was applied in part", at: range.upperBound)
     }

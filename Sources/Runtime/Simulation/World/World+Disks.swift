@@ -54,7 +54,7 @@ extension World {
   /// A node refuses to start, as its disk was damaged. That must say where; then an operator gives it an empty disk.
   func replaceDisk(of node: SimulatedNode, _ error: any Error) {
     noteFault("\(node.name) refuses to start: \(error)")
-    if !Self.namesPlace(error) {
+    if !Self.locatesDamage(error) {
       ledger.note("\(node.name) refuses to start without saying which file is damaged, and where: \(error)")
     }
     if node.repairsItself {
@@ -72,7 +72,7 @@ extension World {
     }
   }
 
-  private static func namesPlace(_ error: any Error) -> Bool {
+  private static func locatesDamage(_ error: any Error) -> Bool {
     switch error {
     case let error as AOFError:
       // A manifest is a text of a few lines, and its errors name the line.

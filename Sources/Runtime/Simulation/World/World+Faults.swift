@@ -252,9 +252,9 @@ extension World {
       count(.swappedLog)
       noteFault("\(node.name) gets the log of \(other.name)")
       node.disk.replaceLog(byThatOf: other.disk)
-    } else if rots, let place = (processes[host] as? SimulatedNode)?.disk.rot(using: &random) {
+    } else if rots, let damage = (processes[host] as? SimulatedNode)?.disk.rot(using: &random) {
       count(.rot)
-      noteFault("\(processes[host].name) has \(place)")
+      noteFault("\(processes[host].name) has \(damage)")
     }
     if isWiped {
       count(.wipe)

@@ -13,41 +13,41 @@ struct CheckedLog {
 
 /// Checks rule 17, and the limit on a node's memory.
 extension World {
-  func watchLog(of node: SimulatedNode, _ core: NodeCore) {
+  func checkLog(of node: SimulatedNode, _ core: NodeCore) {
     if let limit: Int = node.memoryBytes, node.diesWithoutMemory, core.engine.usedBytes > limit {
       ledger.note("\(node.name) needs \(core.engine.usedBytes) bytes of memory, and has \(limit)")
     }
     let log: Log = core.engine.log
     let fullSyncs: Int = core.syncs.latest?.number ?? 0
-    guard ledger.disasters == 0, !core.isReceivingSync, fullSyncs == node.logWatch.fullSyncs else {
-      node.logWatch = CheckedLog(fullSyncs: fullSyncs)
+    guard ledger.disasters == 0, !core.isReceivingSync, fullSyncs == node.checkedLog.fullSyncs else {
+      node.checkedLog = CheckedLog(fullSyncs: fullSyncs)
       return
     }
-    if log.endOffset < node.logWatch.matched {
+    if log.endOffset < node.checkedLog.matched {
       ledger.note(
         """
         \(node.name) has cut its log at offset \(log.endOffset), although it was committed up to \
-        \(node.logWatch.matched)
+        \(node.checkedLog.matched)
         """
       )
-      node.logWatch.matched = 0
+      node.checkedLog.matched = 0
     }
     // Logs of the same id are equal. The leader's id is valid for all of its followers' logs.
     guard let leader: NodeCore = leader(of: core), leader.history.replid == core.history.replid else { return }
-    node.logWatch.matched = max(node.logWatch.matched, min(log.endOffset, leader.quorum?.machine?.committed ?? 0))
+    node.checkedLog.matched = max(node.checkedLog.matched, min(log.endOffset, leader.quorum?.machine?.committed ?? 0))
   }
 
   /// A member sends PSYNC.
   func noteRequest(of node: SimulatedNode, _ core: NodeCore) {
     let fork: Int64? = core.fork?.offset
-    node.logWatch.fork = fork.flatMap {
+    node.checkedLog.fork = fork.flatMap {
       $0 == core.engine.log.endOffset || node.log?.canReload(upTo: $0) == true ? $0 : nil
     }
   }
 
   /// Its leader has answered with a full sync.
   func checkNeed(ofFullSyncOf node: SimulatedNode, _ core: NodeCore) {
-    guard let fork: Int64 = node.logWatch.fork, let leader: NodeCore = leader(of: core),
+    guard let fork: Int64 = node.checkedLog.fork, let leader: NodeCore = leader(of: core),
       leader.engine.log.startOffset <= fork,
       leader.engine.log.endOffset - fork <= leader.configuration.replBacklogSize
     else { return }

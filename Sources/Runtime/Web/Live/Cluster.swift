@@ -2,7 +2,7 @@ internal import TernEngine
 internal import TernNode
 internal import TernQuorum
 
-/// A group of nodes that replicate, and the sentinels that watch them, as far as one of them knows.
+/// A group of nodes that replicate, and the sentinels that monitor them, as far as one of them knows.
 struct Cluster: Sendable {
   enum Role: String { case primary, replica, unknown }
   enum Condition: String { case up, down, connecting, syncing, loading }

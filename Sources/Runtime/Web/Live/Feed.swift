@@ -56,7 +56,7 @@ final class Feed: Sendable {
       return !state.hasStarted && !state.isStopped
     }
     guard isFirst else { return }
-    if !host.isSentinel { watchRole() }
+    if !host.isSentinel { monitorRole() }
     host.companions.logFollower.follow { [weak self, clock = host.clock] level, text in
       guard level >= .notice else { return }
       self?.note(.init(time: clock.wallMilliseconds(), kind: .log, isWarning: level >= .warning, text: text))
@@ -87,15 +87,15 @@ final class Feed: Sendable {
     task?.cancel()
   }
 
-  private func watchRole() {
-    let watch = Mutex(RoleMonitor(own: ownAddress))
+  private func monitorRole() {
+    let monitor = Mutex(RoleMonitor(own: ownAddress))
     let id = host.effects.ticker.addHandler { [weak self, clock = host.clock] core in
       // Under the node's lock. Nearly always nothing has changed.
       guard core.loading == nil else { return }
       let primary = core.primaryEndpoint.map { "\($0.host):\($0.port)" }
       let state = RoleMonitor.State(isReplica: core.isReplica, isConnected: core.isConnectedToPrimary, primary: primary)
       let now = clock.wallMilliseconds()
-      let changes = watch.withLock { $0.look(state, now: now) }
+      let changes = monitor.withLock { $0.look(state, now: now) }
       if !changes.isEmpty { self?.note(changes, now: now) }
     }
     state.withLock { $0.tickID = id }
@@ -170,13 +170,13 @@ final class Feed: Sendable {
     var lastSlowID: Int64?
     while !Task.isCancelled {
       let began = ContinuousClock.now
-      let isWatched = state.withLock { !$0.subscribers.isEmpty }
-      if let look = await sources.look(isWatched: isWatched) {
+      let hasViewers = state.withLock { !$0.subscribers.isEmpty }
+      if let look = await sources.look(hasViewers: hasViewers) {
         history.withLock { $0.add(look.info, now: look.time) }
         noteSlow(look.slow, &lastSlowID)
-        if isWatched { publish(look) }
+        if hasViewers { publish(look) }
       }
-      await pause(until: began + (isWatched ? .seconds(1) : .milliseconds(History.stepMilliseconds)))
+      await pause(until: began + (hasViewers ? .seconds(1) : .milliseconds(History.stepMilliseconds)))
     }
   }
 

@@ -39,9 +39,9 @@ final class FeedSources: Sendable {
   /// Where the consoles of other nodes listen, by run id, and how many looks ago a sentinel was asked for them.
   private let consoles = Mutex<(addresses: [String: ServerAddress], age: Int)>(([:], 0))
   private let greetings = Mutex<[String: Cluster.Greeting]>([:])
-  private let queues: (@Sendable () -> [WatchedQueue])?
+  private let queues: (@Sendable () -> [MonitoredQueue])?
 
-  init(_ host: NodeHost, _ group: MultiThreadedEventLoopGroup, queues: (@Sendable () -> [WatchedQueue])?) {
+  init(_ host: NodeHost, _ group: MultiThreadedEventLoopGroup, queues: (@Sendable () -> [MonitoredQueue])?) {
     self.host = host
     self.group = group
     self.queues = queues
@@ -79,9 +79,10 @@ final class FeedSources: Sendable {
     }
   }
 
-  /// - Parameter isWatched: otherwise only the figures for charts are wanted
-  func look(isWatched: Bool) async -> Look? {
-    guard isWatched else {
+  /// - Parameter hasViewers: Whether a browser is subscribed to the feed. Otherwise only the figures for charts are
+  ///   wanted.
+  func look(hasViewers: Bool) async -> Look? {
+    guard hasViewers else {
       let sections = ["stats", "clients", "memory", "cpu", "replication", "keyspace", "commandstats"]
       guard let info = await ask([["INFO"] + sections])?.first?.bytes else { return nil }
       return Look(time: host.clock.wallMilliseconds(), info: InfoText(info))
@@ -163,7 +164,7 @@ final class FeedSources: Sendable {
   // MARK: listening
 
   /// Passes on what sentinels publish, as long as the task runs: the one in this process or, to a node, those that
-  /// watch it.
+  /// monitor the node.
   func listen(_ receive: @escaping @Sendable (Report) -> Void) async {
     let downSince = Mutex<[String: Int64]>([:])
     while !Task.isCancelled {

@@ -1,7 +1,7 @@
 internal import TernEngine
 
-/// A queue of jobs that is shown.
-package struct WatchedQueue: Sendable {
+/// A queue of jobs that the console shows.
+package struct MonitoredQueue: Sendable {
   package var name: [UInt8]
   /// The next run of a recurring task after a time, both in milliseconds since 1970.
   package var nextSlot: @Sendable (Int64) -> Int64?
@@ -42,8 +42,8 @@ enum JobsProbe {
   /// Queues of recurring tasks begin with this.
   private static let recurringPrefix = Array("schedule:".utf8)
 
-  static func look(_ watched: [WatchedQueue], now: Int64, _ ask: Ask) async -> [JobFigures] {
-    let queues = watched.prefix(queuesMax).map(\.name)
+  static func look(_ monitored: [MonitoredQueue], now: Int64, _ ask: Ask) async -> [JobFigures] {
+    let queues = monitored.prefix(queuesMax).map(\.name)
     guard !queues.isEmpty else { return [] }
     let commands = queues.flatMap { queue in
       [
@@ -68,7 +68,7 @@ enum JobsProbe {
       entry.dead = Int(clamping: replies[3].integerValue ?? 0)
       if isRecurring {
         entry.lastSlot = replies[4].integerValue
-        entry.nextSlot = watched[i].nextSlot(entry.lastSlot ?? now)
+        entry.nextSlot = monitored[i].nextSlot(entry.lastSlot ?? now)
       }
       figures.append(entry)
       for priority in replies[0].elements ?? [] {

@@ -105,25 +105,25 @@ struct Warning: Sendable {
   /// Two of anything cannot outvote a third.
   private static func members(_ cluster: Cluster) -> [Warning] {
     var warnings: [Warning] = []
-    let place = cluster.name.map { "\($0): " } ?? ""
+    let prefix = cluster.name.map { "\($0): " } ?? ""
     if cluster.durability == "quorum", cluster.nodes.count == 2 {
       warnings.append(
         Warning(
-          id: "two-members", text: "\(place)With two members, no write is acknowledged while one is down.",
+          id: "two-members", text: "\(prefix)With two members, no write is acknowledged while one is down.",
           remedy: "Start a third instance. With a fixed list, add it: TERN MEMBERS ADD host:port"))
     }
     if (1...2).contains(cluster.sentinels.count) {
       let count = cluster.sentinels.count == 1 ? "is only one sentinel" : "are only two sentinels"
       warnings.append(
         Warning(
-          id: "few-sentinels", text: "\(place)There \(count). When one is down, there is no failover.",
+          id: "few-sentinels", text: "\(prefix)There \(count). When one is down, there is no failover.",
           remedy: "Run three sentinels, on different machines."))
     }
     let missing = cluster.nodes.filter { $0.condition == .down }.map(\.address)
     if !missing.isEmpty {
       warnings.append(
         Warning(
-          id: "node-down", text: "\(place)\(missing.joined(separator: ", ")) cannot be reached.",
+          id: "node-down", text: "\(prefix)\(missing.joined(separator: ", ")) cannot be reached.",
           remedy: "Start it again."))
     }
     return warnings

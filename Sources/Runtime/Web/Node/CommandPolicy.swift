@@ -100,7 +100,7 @@ struct CommandPolicy: Sendable {
 
   static let scanCountMax: Int64 = 1000
 
-  /// The place of the cursor if the command is a scan.
+  /// Whether the command is SCAN, HSCAN, SSCAN or ZSCAN.
   static func isScan(_ arguments: [[UInt8]]) -> Bool {
     guard let name = arguments.first else { return false }
     return are(name, "SCAN") || are(name, "HSCAN") || are(name, "SSCAN") || are(name, "ZSCAN")

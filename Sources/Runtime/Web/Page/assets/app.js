@@ -33,7 +33,7 @@ function changed() {
     const next = arrangement();
     const isMoving = name === "cluster" && arranged && arranged !== next;
     arranged = next;
-    // Nodes glide to their new places when the leader changes.
+    // Nodes glide to their new positions when the leader changes.
     const canGlide = document.startViewTransition && matchMedia("(prefers-reduced-motion: no-preference)").matches;
     if (!isMoving || !canGlide) return draw();
     const { ready, finished } = document.startViewTransition(draw);

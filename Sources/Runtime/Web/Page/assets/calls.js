@@ -1,4 +1,4 @@
-// The places in the program's code that take the most time, on all instances together.
+// The call sites in the program's code that take the most time, on all instances together.
 
 import { pairs, run, session, toNumber } from "./api.js";
 import { plain } from "./bytes.js";
@@ -32,13 +32,13 @@ export const callsView = {
     if (Date.now() - loadedAt > refreshAfter) load();
     if (!report) return h("p", { class: "empty" }, "Asking all instances…");
     if (report.error) return h("p", { class: "bad", role: "alert" }, report.error);
-    return [report.missing.length > 0 && gaps(), places()];
+    return [report.missing.length > 0 && gaps(), callSites()];
   },
 };
 
 const fields = (reply) => Object.fromEntries(pairs(reply));
 
-function place(reply) {
+function callSite(reply) {
   const row = fields(reply);
   for (const [name] of columns) row[name] = toNumber(row[name]);
   return { ...row, mean: row.usec / row.calls, index: row.index?.status };
@@ -49,7 +49,7 @@ async function load() {
   loadedAt = Infinity;
   try {
     const reply = fields(await run(0, "RECORDS", "CALLS", "CLUSTER", "LIMIT", 2000));
-    report = { ...reply, places: reply.places.map(place) };
+    report = { ...reply, places: reply.places.map(callSite) };
   } catch (error) {
     report = { error: error.message };
   }
@@ -64,7 +64,7 @@ function gaps() {
     h("p", null, h("strong", null, "These figures are incomplete.")), report.missing.map((line) => h("p", null, plain(line))));
 }
 
-function places() {
+function callSites() {
   const rows = [...report.places].sort((a, b) => b[order] - a[order]).slice(0, shownMax);
   const others = report.places.length - rows.length + report.more;
   const choose = (name) => () => {
@@ -72,14 +72,14 @@ function places() {
     changed();
   };
   return h("section", { class: "card" },
-    h("div", { class: "title" }, h("h2", null, `Places in the program, on ${count(report.instances, "instance")}`),
+    h("div", { class: "title" }, h("h2", null, `Call sites in the program, on ${count(report.instances, "instance")}`),
       h("div", { class: "formats", role: "group", "aria-label": "Order" },
         Object.entries(orders).map(([name, text]) => h("button", { "aria-pressed": String(order === name), onclick: choose(name) }, text))),
       session.canWrite && h("button", { class: "reset", onclick: reset }, "Reset")),
     h("p", { class: "dim" }, "Since each instance's start or the last reset. Time is a call's own work, without its waits."),
     rows.length === 0 ? h("p", { class: "empty" }, "No calls yet.")
-      : h("div", { class: "calls" }, h("table", { class: "numbers", "aria-label": "Places in the program" },
-        h("thead", null, h("tr", null, h("th", null, "Place"), columns.map(([, title]) => h("th", null, title)))), rows.map(figures))),
+      : h("div", { class: "calls" }, h("table", { class: "numbers", "aria-label": "Call sites in the program" },
+        h("thead", null, h("tr", null, h("th", null, "Call site"), columns.map(([, title]) => h("th", null, title)))), rows.map(figures))),
     others > 0 && h("p", { class: "dim" }, `and ${count(others, "other")}`));
 }
 

@@ -22,7 +22,7 @@ function draw() {
       events.length === 0 && h("p", { class: "empty" }, "Nothing has happened since the node started."),
       h("ol", { class: "events", tabindex: events.length > 8 ? "0" : undefined, "aria-label": "Events, the latest first" },
         events.map((event) =>
-          h("li", { class: event.kind === "failover" ? "turn" : event.level, key: `${event.time} ${event.text}` },
+          h("li", { class: event.kind === "failover" ? "failover" : event.level, key: `${event.time} ${event.text}` },
             h("time", null, time(event.time)), h("span", null, event.text))))),
   ];
 }
@@ -31,7 +31,7 @@ function draw() {
 export const arrangement = () =>
   (live.state?.clusters ?? []).map((cluster) => nodes(cluster).map((node) => `${node.address} ${node.role} ${node.state}`).join()).join();
 
-/// By address, so that each keeps its place.
+/// Orders the nodes by address, so that each node keeps its position on the page.
 const order = new Intl.Collator("en", { numeric: true }).compare;
 const sorted = (list) => list.toSorted((a, b) => order(a.address, b.address));
 
@@ -177,7 +177,7 @@ function orderButton(action, text, ...words) {
   } }, `${action}…`);
 }
 
-/// By the sentinel in this process, or by the node itself if no sentinel watches it.
+/// A handover is carried out by the sentinel in this process, or by the node itself if no sentinel monitors the node.
 function handover(node, cluster, others) {
   const bySentinel = session.hasSentinel || session.kind === "sentinel";
   const byNode = node.isSelf && cluster.sentinels.length === 0;

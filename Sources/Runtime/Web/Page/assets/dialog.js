@@ -39,8 +39,8 @@ let hiding = null;
 
 /// Also read aloud by screen readers.
 export function notify(text, kind = "good") {
-  const place = document.getElementById("notice");
+  const container = document.getElementById("notice");
   clearTimeout(hiding);
-  render(place, h("p", { class: kind }, text));
-  hiding = setTimeout(() => render(place), kind === "bad" ? 10_000 : 4000);
+  render(container, h("p", { class: kind }, text));
+  hiding = setTimeout(() => render(container), kind === "bad" ? 10_000 : 4000);
 }

@@ -5,7 +5,7 @@
 const html = "http://www.w3.org/1999/xhtml";
 const svg = "http://www.w3.org/2000/svg";
 
-/// Describes an element. A child that is null or false keeps its place, so that the others are recognized the next time; elements of lists
+/// Describes an element. A child that is null or false keeps its position, so that the others are recognized the next time; elements of lists
 /// that change need a `key`.
 export function h(tag, props, ...children) {
   return { tag, props: props ?? {}, key: props?.key, children: describe(children) };
@@ -36,12 +36,12 @@ function reconcile(parent, before, after) {
   // Before any element moves: moving one takes the focus from it.
   const kept = new Set(matches);
   for (const old of before) if (!kept.has(old)) old.node.remove();
-  let place = parent.firstChild;
+  let cursor = parent.firstChild;
   after.forEach((child, index) => {
     if (matches[index]) update(matches[index], child);
     else create(child, parent.namespaceURI);
-    if (child.node === place) place = place.nextSibling;
-    else parent.insertBefore(child.node, place);
+    if (child.node === cursor) cursor = cursor.nextSibling;
+    else parent.insertBefore(child.node, cursor);
   });
 }
 

@@ -31,7 +31,7 @@ let point = null;
 
 export function follow(whenChanged) {
   changed = whenChanged;
-  document.addEventListener("visibilitychange", () => (document.hidden ? rest() : connect()));
+  document.addEventListener("visibilitychange", () => (document.hidden ? suspend() : connect()));
   setInterval(() => {
     if (source && Date.now() - heard > silenceMax) lose("");
   }, 2000);
@@ -41,7 +41,7 @@ export function follow(whenChanged) {
 export async function connect() {
   clearTimeout(retry);
   disconnect();
-  if (document.hidden) return rest();
+  if (document.hidden) return suspend();
   const attempt = (source = { close() {} });
   heard = Date.now();
   try {
@@ -78,7 +78,7 @@ function disconnect() {
   source = null;
 }
 
-function rest() {
+function suspend() {
   clearTimeout(retry);
   disconnect();
   live.status = "hidden";
