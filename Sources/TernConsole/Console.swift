@@ -61,7 +61,7 @@ public final class Console: Service, Sendable {
     if let services {
       settings.jobQueues = {
         services.queueNames.all.map { name, schedule in
-          WatchedQueue(name: name.array) { after in schedule?.next(after: Int(after)).map { Int64($0) } }
+          MonitoredQueue(name: name.array) { after in schedule?.next(after: Int(after)).map { Int64($0) } }
         }
       }
     }

@@ -102,7 +102,7 @@ extension SimulatedCluster: KeyspaceTransacting {
     let call: ReadCall = reads.beginForTest(needsQuorum ? .leader : token.map { .after($0) } ?? .local, target)
     do {
       let value: Value? = try reads.finish(
-        call, checksSlots: checksSlots, while: { isWanted() && (!needsQuorum || core.leaderPlace == .here) }, body)
+        call, checksSlots: checksSlots, while: { isWanted() && (!needsQuorum || core.leaderAddress == .here) }, body)
       return value.map { .done($0) } ?? .refused("UNCERTAIN no quorum has confirmed the read")
     } catch let error as TernError where error.serverCode == NotLeading.indexing || NotLeading.isSaid(by: error.message)
     {
@@ -210,7 +210,7 @@ extension SimulatedCluster {
   /// Among the running nodes that consider themselves leaders, the one that most sentinels name. Another may have been
   /// deposed without knowing it.
   var leadingNode: SimulatedNode? {
-    let able = world.nodes.filter { $0.isUp && !world.isAsleep($0.host) && $0.core?.leaderPlace == .here }
+    let able = world.nodes.filter { $0.isUp && !world.isAsleep($0.host) && $0.core?.leaderAddress == .here }
     func voices(_ node: SimulatedNode) -> Int {
       world.sentinels.count { $0.isUp && $0.primaryAddress?.host == node.address }
     }
@@ -229,11 +229,11 @@ extension SimulatedCluster {
   /// The leader that a node knows, if it can reach it.
   func leadingNode(knownTo name: String) throws(TernError) -> SimulatedNode? {
     let node: SimulatedNode = try running(name)
-    guard case .at(let address, _)? = node.core?.leaderPlace else {
-      return node.core?.leaderPlace == .here ? node : nil
+    guard case .at(let address, _)? = node.core?.leaderAddress else {
+      return node.core?.leaderAddress == .here ? node : nil
     }
     return world.nodes.first {
-      $0.address == address && $0.core?.leaderPlace == .here && world.canReach(node.host, $0.host)
+      $0.address == address && $0.core?.leaderAddress == .here && world.canReach(node.host, $0.host)
     }
   }
 

@@ -10,7 +10,7 @@ extension SimulatedInstance {
   var isRelayed: Bool {
     get throws(TernError) {
       guard let core: NodeCore = try cluster.running(name).core else { return false }
-      return core.leaderPlace != .here && core.relay?.carriesProgram == true
+      return core.leaderAddress != .here && core.relay?.carriesProgram == true
     }
   }
 

@@ -21,7 +21,7 @@ public struct SimulatedInstance: KeyspaceTransacting {
   public var coder: any ValueCoder { cluster.coder }
 
   /// Whether it takes itself for the leader at the moment.
-  public var isLeader: Bool { cluster.turn.withLock { (try? cluster.running(name))?.core?.leaderPlace == .here } }
+  public var isLeader: Bool { cluster.turn.withLock { (try? cluster.running(name))?.core?.leaderAddress == .here } }
 
   /// The doctor's diagnosis and the readiness of this instance. See `Node.health`.
   ///

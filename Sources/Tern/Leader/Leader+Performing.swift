@@ -94,7 +94,7 @@ extension Leader {
 
   private func place(wantsToken: Bool) throws(TernError) -> (place: NodeCore.LeaderAddress, isRelayed: Bool) {
     try node.enterCoreTyped(refuses: false) { core in
-      let place = core.leaderPlace
+      let place = core.leaderAddress
       // The position of its log is not final until the first follower connects.
       if wantsToken, case .at = place, !core.leaderLogs {
         return (.unknown("this node is not connected to its leader"), false)

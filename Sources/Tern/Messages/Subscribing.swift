@@ -120,6 +120,6 @@ extension Leader: MessageSource {
   }
 
   private func receivesMessages() throws(TernError) -> Bool {
-    try node.enterCoreTyped(refuses: false) { core in core.leaderPlace == .here || core.isConnectedToPrimary }
+    try node.enterCoreTyped(refuses: false) { core in core.leaderAddress == .here || core.isConnectedToPrimary }
   }
 }

@@ -107,7 +107,7 @@ extension Node {
   func refusal(_ error: CommandError) -> TernError {
     if error.code == "NOREPLICAS" { return TernError(host.withCore { $0.quorum?.explain(error) } ?? error) }
     guard error.code == "READONLY" else { return TernError(error) }
-    switch host.withCore({ $0.leaderPlace }) {
+    switch host.withCore({ $0.leaderAddress }) {
     case .here: return TernError(error)
     case .at(let name, let port):
       return TernError(.readOnly, "READONLY This node follows the leader at \(name):\(port): use node.keyspace")

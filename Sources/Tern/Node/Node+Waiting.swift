@@ -125,7 +125,7 @@ extension Node {
     } catch let error as CommandError {
       throw try await whenUnlocked { () -> TernError in
         // This ends the waits on a node that ceases to lead. CLIENT UNBLOCK uses the same word.
-        guard writes, error.code == "UNBLOCKED", host.withCore({ $0.leaderPlace }) != .here else {
+        guard writes, error.code == "UNBLOCKED", host.withCore({ $0.leaderAddress }) != .here else {
           return refusal(error)
         }
         return refusal(CommandError("READONLY \(error.line)"))

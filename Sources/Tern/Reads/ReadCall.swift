@@ -290,7 +290,7 @@ package struct ReadCall {
     if case .resuming = phase {
       core.resumePublishing()
       // A single node needs no second lookup, before which another write could pause it again.
-      guard !core.offersQuorum, core.leaderPlace == .here, core.program.snapshots.isPublishing else {
+      guard !core.offersQuorum, core.leaderAddress == .here, core.program.snapshots.isPublishing else {
         phase = .lookup(hasResumed: true)
         return
       }
@@ -309,7 +309,7 @@ package struct ReadCall {
   }
 
   private mutating func catchUp(_ core: NodeCore) throws {
-    let leads: Bool = core.leaderPlace == .here
+    let leads: Bool = core.leaderAddress == .here
     var age: Int64 = 0
     switch consistency {
     case .local:
@@ -363,7 +363,7 @@ package struct ReadCall {
       phase = .confirming
       return
     }
-    if !isLinearizable || core.leaderPlace == .here || doubts?.expired.count == QueryNotes.expiredMax {
+    if !isLinearizable || core.leaderAddress == .here || doubts?.expired.count == QueryNotes.expiredMax {
       expiryChecksLeft = 0
     } else if doubts != nil, expiryChecksLeft > 0 {
       expiryChecksLeft -= 1
@@ -401,7 +401,7 @@ package struct ReadCall {
     }
     if isCommitted {
       phase = .done
-    } else if core.leaderPlace == .here {
+    } else if core.leaderAddress == .here {
       phase = .done
       awaitQuorum(of: core)
     } else if core.relay?.carriesProgram == true {

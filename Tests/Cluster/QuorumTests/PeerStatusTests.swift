@@ -33,7 +33,7 @@ import Testing
     status.outlook.outsideDigest = .max
     status.outlook.caution = "uses much memory"
     status.lockout = Lockout(runs: ["own", "other"], reason: "WRONGPASS invalid password")
-    status.sightings = [Sighting(name: "a", run: "other", address: ServerAddress(host: "fe80::1", port: 7))]
+    status.reachablePeers = [ReachablePeer(name: "a", run: "other", address: ServerAddress(host: "fe80::1", port: 7))]
     status.sought = [ServerAddress(host: "10.0.0.2", port: 7), ServerAddress(host: "fe80::2", port: 7)]
     return status
   }

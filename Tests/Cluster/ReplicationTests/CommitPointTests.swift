@@ -43,7 +43,7 @@ struct CommitPointTests {
     var point = leading
     point.commit(upTo: 15)
     var violations: [String] = []
-    Invariants.watch({ violations.append("\($0)") }, during: { point.checkInvariants(leadingSince: leading) })
+    Invariants.observe({ violations.append("\($0)") }, during: { point.checkInvariants(leadingSince: leading) })
     #expect(violations == ["the commit offset never decreases within a leadership"])
   }
 }

@@ -68,7 +68,7 @@ import Testing
     _ = machine.fence(3, now: 0, request: 1)
     _ = machine.persisted(machine.promise, now: 1000)
     var isViolated = false
-    let actions = Invariants.watch(
+    let actions = Invariants.observe(
       { _ in isViolated = true },
       during: {
         machine.follow(2, host: "b", port: 1, request: 2) + machine.welcomed(epoch: 2, leaderEnd: 100, request: 3)

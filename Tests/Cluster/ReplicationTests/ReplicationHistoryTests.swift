@@ -19,7 +19,7 @@ import Testing
     var generator = SplitMix64(seed: 4)
     func name(_ place: String, _ start: String) -> ReplicationHistory {
       var history = ReplicationHistory(replid: .random(using: &generator))
-      history.sign(as: ReplicationOrigin(place: place, start: start), isNew: true)
+      history.sign(as: ReplicationOrigin(address: place, start: start), isNew: true)
       return history
     }
     let here = name("host:6379", "second")
@@ -39,7 +39,7 @@ import Testing
     #expect(here.isOfEarlierStart(earlier.replid) && earlier.replid2 == id("a"))
     // A replica's history keeps the name that its primary gave it.
     var follower = ReplicationHistory(replid: id("c"))
-    follower.sign(as: ReplicationOrigin(place: "host:6379", start: "first"), isNew: false)
+    follower.sign(as: ReplicationOrigin(address: "host:6379", start: "first"), isNew: false)
     #expect(follower.replid == id("c"))
     follower.becomePrimary(at: 5, newID: .random(using: &generator))
     #expect(here.isOfEarlierStart(follower.replid))

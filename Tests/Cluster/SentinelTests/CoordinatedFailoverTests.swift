@@ -75,7 +75,7 @@ struct CoordinatedFailoverTests {
     #expect(world.run(limit: 5000) { w in w.cores.allSatisfy { $0.groups[0].failover == nil } })
     world.resign("10.0.1.0")
     #expect(
-      world.run(limit: 5000) { w in w.cores.contains { $0.groups[0].failover?.phase.handover?.restsUntil != nil } })
+      world.run(limit: 5000) { w in w.cores.contains { $0.groups[0].failover?.phase.handover?.nextOrderAt != nil } })
     world.nodes["10.0.1.0"]?.givesUpHandover = false
     #expect(world.run(limit: 1000) { w in w.cores.allSatisfy { $0.groups[0].currentAddress.ip != "10.0.1.0" } })
   }

@@ -63,7 +63,7 @@ import Testing
     try await queue.enqueue(Mail(to: "bob"), delay: .seconds(1000))
     try await queue.pause()
     let counts = try await queue.counts()
-    let watched = services.queueNames.all.map { name, _ in WatchedQueue(name: name.array) { _ in nil } }
+    let watched = services.queueNames.all.map { name, _ in MonitoredQueue(name: name.array) { _ in nil } }
     let figures = try #require(
       await JobsProbe.look(watched, now: 0) { await site.site.feed.sources.ask(site.site.host, $0) }.first)
     #expect(

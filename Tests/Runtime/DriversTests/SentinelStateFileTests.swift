@@ -42,7 +42,7 @@ import Testing
     var configurationFile: String { directory + "/sentinel.conf" }
     var ownFile: String { directory + "/tern-sentinel-26379.state" }
     var names: [String] { get throws { try disk.entries(of: directory) } }
-    var isInOwnFile: Bool { file?.place == .own }
+    var isInOwnFile: Bool { file?.storage == .own }
     func text(_ path: String) throws -> String { String(decoding: try disk.bytes(path), as: UTF8.self) }
 
     /// Equivalent to `tern-server sentinel.conf --sentinel`, with the settings it read.

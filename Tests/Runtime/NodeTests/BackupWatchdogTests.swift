@@ -12,7 +12,7 @@ import Testing
     let now: Int64 = host.now
     host.core.startBackup { now }
     host.core.backup.status.isCurrent = true
-    _ = host.core.backupTurn(now: now)
+    _ = host.core.backupLeadership(now: now)
     host.tick()
   }
 
@@ -29,7 +29,7 @@ import Testing
     #expect(status == "err")
     #expect(BackupView(host.core).finding != nil)
     #expect(takeAlarms() == 1)
-    _ = host.core.backupTurn(now: host.now)
+    _ = host.core.backupLeadership(now: host.now)
     #expect(status == "ok")
   }
 

@@ -51,7 +51,7 @@ struct DataStateTests {
     let (apply, expected) = Self.row(transition)
     let results = Self.states().map { before in
       var (state, isRefused) = (before, false)
-      Invariants.watch({ _ in isRefused = true }, during: { apply(&state) })
+      Invariants.observe({ _ in isRefused = true }, during: { apply(&state) })
       #expect(!isRefused || "\(state)" == "\(before)")
       return isRefused ? "-" : Self.name(state)
     }
@@ -61,7 +61,7 @@ struct DataStateTests {
   @Test(arguments: DataTransition.allCases.filter { $0 != .filesCaughtUp })
   func `outdated files never match by themselves`(transition: DataTransition) {
     for var state in Self.states(.awaitingRewrite) where !state.isOnlyInFiles {
-      Invariants.watch({ _ in }, during: { Self.row(transition).apply(&state) })
+      Invariants.observe({ _ in }, during: { Self.row(transition).apply(&state) })
       #expect(state.files == .awaitingRewrite)
     }
   }

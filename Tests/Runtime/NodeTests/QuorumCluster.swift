@@ -35,7 +35,7 @@ final class QuorumCluster {
       case .log(_, let text):
         log.append(text)
         // Otherwise the world's operator would send TERN DISCARD.
-        if text.hasPrefix("ALARM") { node.watched.isAlarmed = true }
+        if text.hasPrefix("ALARM") { node.checked.isAlarmed = true }
       case .storeQuorumState(let bytes) where holdsState: heldStates.append(bytes)
       case .readOnSnapshot(let read): reads.append(read)
       case .inspect(.setAside), .inspect(.setAsideTail): setAsideCount += 1

@@ -27,7 +27,7 @@ import Testing
   @Test(.enabled(if: QuorumPlants.areCompiledIn), arguments: races)
   func `a race finds its planted bug`(plant: Plant, race: LeaseRace) {
     for seed: UInt64 in 1...60 {
-      guard let found = Invariants.watch({ _ in }, during: { violation(in: race, with: plant, seed: seed) }) else {
+      guard let found = Invariants.observe({ _ in }, during: { violation(in: race, with: plant, seed: seed) }) else {
         continue
       }
       #expect(race == .pendingWrites ? found.kind == .history : found.text.contains("holds a read lease"), "\(found)")

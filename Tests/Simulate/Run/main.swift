@@ -150,7 +150,7 @@ func run(_ seed: UInt64, keepsTranscript: Bool = false) -> Trial.Report {
 
 func runMirror(_ seed: UInt64) -> MirrorTrial.Report {
   var violated: StaticString?
-  var report: MirrorTrial.Report = Invariants.watch(
+  var report: MirrorTrial.Report = Invariants.observe(
     { violated = violated ?? $0 }, during: { MirrorTrial.run(seed: seed) })
   if let violated { report.violation = "\"\(violated)\" does not hold" }
   return report

@@ -24,7 +24,7 @@ package enum ServiceTrial: String, CaseIterable, Sendable {
   /// - Returns: the violations.
   package func run(_ seed: UInt64, plant: String? = nil) -> [String] {
     var broken: Set<String> = []
-    let violations = Invariants.watch({ broken.insert("\"\($0)\" does not hold") }, during: { play(seed, plant) })
+    let violations = Invariants.observe({ broken.insert("\"\($0)\" does not hold") }, during: { play(seed, plant) })
     return broken.sorted() + violations
   }
 

@@ -27,7 +27,7 @@ package struct ReachedCases {
   /// Runs one seed.
   package mutating func count<Result>(_ seed: () -> Result) -> Result {
     var reached: Set<Key> = []
-    let result: Result = Coverage.watch({ reached.insert(Key($0)) }, during: seed)
+    let result: Result = Coverage.observe({ reached.insert(Key($0)) }, during: seed)
     for key in reached { seedCounts[key, default: 0] += 1 }
     return result
   }

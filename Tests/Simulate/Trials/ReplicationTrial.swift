@@ -10,7 +10,7 @@ package enum ReplicationTrial {
   /// Both trials, with the machines' invariants. Returns a violation.
   package static func run(_ seed: UInt64) -> String? {
     var broken: StaticString?
-    let violation = Invariants.watch({ broken = broken ?? $0 }, during: { chains(seed) ?? nodes(seed) })
+    let violation = Invariants.observe({ broken = broken ?? $0 }, during: { chains(seed) ?? nodes(seed) })
     return broken.map { "seed \(seed): \"\($0)\" does not hold" } ?? violation
   }
 

@@ -23,7 +23,7 @@ extension NodeCore {
   /// The class from which this member may choose a new id now; nil if its data may lack an id that has returned.
   /// It counts as a read, so that a follower asks for a lease.
   package func claimIDClass() -> IDClass? {
-    if leaderPlace == .here { return leadersIDClass }
+    if leaderAddress == .here { return leadersIDClass }
     guard let quorum, quorum.usesReadLeases, case let clock = steadyTime else { return nil }
     quorum.readLease.noteRead(now: clock)
     return clock < quorum.readLease.end ? quorum.readLease.idClass : nil

@@ -138,7 +138,7 @@ struct NodeRecordHost: RecordHost {
     node.closures.obstacles.isOn ? try node.peek { try $0.get(key, as: Bytes.self) } : try node.get(key, as: Bytes.self)
   }
 
-  var leads: Bool { (try? node.enterCoreTyped(refuses: false) { $0.leaderPlace == .here }) ?? false }
+  var leads: Bool { (try? node.enterCoreTyped(refuses: false) { $0.leaderAddress == .here }) ?? false }
 
   var localSnapshot: RecordSnapshot? { node.reads.settled(.local) }
   func settled(_ consistency: ReadConsistency) -> RecordSnapshot? { node.reads.settled(consistency) }

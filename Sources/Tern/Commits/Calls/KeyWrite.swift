@@ -138,7 +138,7 @@ struct KeyWrite {
       ids = CallIDs(on: core)
       // If no leader is known or the local counter cannot be read, the call asks the leader for an id instead, and gets
       // any error from there.
-      if case .unknown = core.leaderPlace { return nil }
+      if case .unknown = core.leaderAddress { return nil }
       let isReadable: Bool =
         core.hostRefusal(writes: false, now: pump.time) == nil && database < core.engine.databaseCount
       guard isReadable, let stored: Int = core.engine.database(database).lastID(at: counter) else { return nil }

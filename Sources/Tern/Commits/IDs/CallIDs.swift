@@ -78,7 +78,7 @@ final class CallIDs {
       if let (id, step) = chooser.take(
         from: counter, stored: stored, above: highest, in: ownClass, opensCall: opensCall, now: takenAt)
       {
-        return add(id, of: counter, from: core.leaderPlace == .here ? .leader : .lease(step: step))
+        return add(id, of: counter, from: core.leaderAddress == .here ? .leader : .lease(step: step))
       }
     }
     let mayAskInstead: Bool = span == 1 && requests.isEmpty

@@ -63,7 +63,7 @@ package struct CommitPump {
   /// After a full sync or two failovers, the position's replication id is no longer known. The current history
   /// continues it.
   private func includes(_ position: HistoryPosition) -> Bool {
-    core.isConnectedToPrimary && core.engine.log.endOffset >= position.offset || core.leaderPlace == .here
+    core.isConnectedToPrimary && core.engine.log.endOffset >= position.offset || core.leaderAddress == .here
       || core.includes(position)
   }
 
@@ -189,7 +189,7 @@ package struct CommitPump {
       driver.wake()
     }
     // The end of the transaction may have served a fence.
-    guard core.leaderPlace == .here else { return finish(.lost("this node no longer leads")) }
+    guard core.leaderAddress == .here else { return finish(.lost("this node no longer leads")) }
     let diskDeadline: Int64 = core.steadyTime + min(departure.times.deadline - driver.now, diskMillisecondsMax)
     let next: (WriteOutcome) -> Void = { [unowned core] outcome in
       if case .uncertain(let line) = outcome { return finish(.lost(line)) }

@@ -45,8 +45,8 @@ struct LeaderView {
     clock.observe(core, steadyTime: now)
     hasQuorum = core.offersQuorum
     writeLimit = core.engine.memory.writeLimit
-    guard link != core.streamLink || place != core.leaderPlace else { return }
-    place = core.leaderPlace
+    guard link != core.streamLink || place != core.leaderAddress else { return }
+    place = core.leaderAddress
     link = core.streamLink
     dialect = isHere ? .batches : newest
     deniedAt = nil

@@ -32,7 +32,7 @@ final class Reservations {
     }
   }
 
-  private static let millisecondsMax: Int64 = NodeHost.turnMillisecondsMax
+  private static let millisecondsMax: Int64 = NodeHost.reservationMillisecondsMax
   private static let placesMax: Int = 256
 
   private unowned(unsafe) let engine: Engine

@@ -9,7 +9,7 @@ private let reported: Mutex<Set<String>> = Mutex([])
 /// Start.c calls it.
 @_cdecl("tern_watch_invariants")
 public func watchInvariants() {
-  Invariants.watchProcess { what in
+  Invariants.observeProcess { what in
     let key: String = "\(Test.current?.id.description ?? "") \(what)"
     if reported.withLock({ $0.insert(key).inserted }) { Issue.record("the invariant \"\(what)\" does not hold") }
   }
