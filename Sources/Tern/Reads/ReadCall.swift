@@ -380,7 +380,7 @@ package struct ReadCall {
       core.resumePublishing()
       // A primary without a quorum takes its snapshot right here. If the read released the lock for a second lookup,
       // another write could pause publishing again in between.
-      let isStandalonePrimary: Bool = !core.offersQuorum && core.leaderPlace == .here
+      let isStandalonePrimary: Bool = !core.offersQuorum && core.leaderAddress == .here
       guard isStandalonePrimary, core.program.snapshots.isPublishing else {
         phase = .lookup(hasResumed: true)
         return
@@ -402,7 +402,7 @@ package struct ReadCall {
 
   /// Decides whether the node's data are fresh enough for the read, and otherwise what the read must wait for.
   private mutating func catchUp(_ core: NodeCore, keeping dependencies: Dependencies?) throws {
-    let leads: Bool = core.leaderPlace == .here
+    let leads: Bool = core.leaderAddress == .here
     var ageMax: Int64 = 0
     switch consistency {
     case .local:
@@ -468,7 +468,7 @@ package struct ReadCall {
       return
     }
     let expiredCount: Int? = phase.dependencies?.expiredKeys.count
-    let isLinearizableOnFollower: Bool = isLinearizable && core.leaderPlace != .here
+    let isLinearizableOnFollower: Bool = isLinearizable && core.leaderAddress != .here
     if !isLinearizableOnFollower || expiredCount == QueryNotes.expiredMax {
       expiryChecksLeft = 0
     } else if expiredCount != nil, expiryChecksLeft > 0 {
@@ -510,7 +510,7 @@ package struct ReadCall {
     }
     if isCommitted {
       phase = .done(dependencies)
-    } else if core.leaderPlace == .here {
+    } else if core.leaderAddress == .here {
       if let wait: QuorumWait = beginQuorumWait(on: core) { phase = .awaitingCommit(wait, dependencies) }
     } else if core.relay?.carriesProgram == true {
       phase = .done(dependencies)

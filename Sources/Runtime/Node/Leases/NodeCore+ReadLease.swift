@@ -29,7 +29,7 @@ extension NodeCore {
   /// lease, because its data may lack an id that another call has already returned. The call counts as a read, so that
   /// the follower asks for a lease.
   package func claimIDClass() -> IDClass? {
-    if leaderPlace == .here { return leadersIDClass }
+    if leaderAddress == .here { return leadersIDClass }
     guard let quorum, quorum.usesReadLeases else { return nil }
     let clock: Int64 = steadyTime
     quorum.readLease.noteRead(now: clock)

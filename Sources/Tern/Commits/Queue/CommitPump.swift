@@ -78,7 +78,7 @@ package struct CommitPump {
   private func includes(_ position: HistoryPosition) -> Bool {
     let hasReplicated: Bool = core.isConnectedToPrimary && core.engine.log.endOffset >= position.offset
     if hasReplicated { return true }
-    return core.leaderPlace == .here || core.includes(position)
+    return core.leaderAddress == .here || core.includes(position)
   }
 
   /// Returns whether the key exists in this node's copy of the database.
@@ -221,7 +221,7 @@ package struct CommitPump {
       driver.wake()
     }
     // When the transaction ended, the node may have handled a pending fence and thereby lost its leadership.
-    guard core.leaderPlace == .here else { return finish(.lost("this node no longer leads")) }
+    guard core.leaderAddress == .here else { return finish(.lost("this node no longer leads")) }
     let diskDeadline: Int64 = core.steadyTime + min(departure.times.deadline - driver.now, diskMillisecondsMax)
     let afterCommit: (WriteOutcome) -> Void = { [unowned core] outcome in
       if case .uncertain(let line) = outcome { return finish(.lost(line)) }

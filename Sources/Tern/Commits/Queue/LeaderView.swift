@@ -53,8 +53,8 @@ struct LeaderView {
     clock.observe(core, steadyTime: now)
     hasQuorum = core.offersQuorum
     writeLimit = core.engine.memory.writeLimit
-    guard link != core.streamLink || address != core.leaderPlace else { return }
-    address = core.leaderPlace
+    guard link != core.streamLink || address != core.leaderAddress else { return }
+    address = core.leaderAddress
     link = core.streamLink
     dialect = isHere ? .batches : newest
     deniedAt = nil

@@ -42,7 +42,7 @@ final class Reservations {
   }
 
   /// The longest time, in milliseconds, that a reservation or a pause lasts without being renewed.
-  private static let millisecondsMax: Int64 = NodeHost.turnMillisecondsMax
+  private static let millisecondsMax: Int64 = NodeHost.reservationMillisecondsMax
   private static let countMax: Int = 256
 
   private unowned(unsafe) let engine: Engine
