@@ -7,10 +7,10 @@ internal import TernNode
 public import TernServices
 package import TernWeb
 
-/// A web page that shows a node: its cluster, its figures, its keys, and a prompt for commands. It also has metrics for
-/// Prometheus and checks for health. The article Console of the module Tern describes it.
+/// A web page that shows a node: its cluster, its statistics, its keys, and a prompt for commands. The console also
+/// serves Prometheus metrics and health checks. The article Console of the module Tern describes it.
 ///
-/// As a service, it has a port of its own:
+/// When it runs as a service, the console listens on a port of its own:
 ///
 /// ```swift
 /// let node = try Node(configuration: .init(port: 6379))
@@ -19,26 +19,31 @@ package import TernWeb
 ///
 /// In a Hummingbird application it can share the application's port: see `RouterMethods.addConsole(_:at:)`.
 ///
-/// Nothing of it is on the node's port, and a program without this product does not contain it.
+/// The console serves nothing on the node's port, and a program that does not use this product contains none of its
+/// code.
 public final class Console: Service, Sendable {
   /// Where the console listens, and what it allows.
   public struct Configuration: Sendable {
-    /// An address of this machine. Unless it is the loopback interface, some user of the node needs a password.
+    /// The local address to listen on; `127.0.0.1` by default. Unless this is a loopback address, at least one user of
+    /// the node must have a password.
     public var host = "127.0.0.1"
-    /// Nil: the console is only where the program mounts it.
+    /// The port to listen on; 8080 by default. With `nil`, the console opens no port, and is reachable only where the
+    /// program mounts it with `addConsole(_:at:)`.
     public var port: Int? = 8080
-    /// Whether viewers may change data and settings, as far as their rights go.
+    /// Whether viewers may change data and settings, within the permissions of their user. False by default.
     public var allowsWrites = false
-    /// Whether viewers log in as a user of the node. A viewer on the node's own machine need not if the node has no
-    /// password. If this is false, each request has all rights, so the program must check its users itself.
+    /// Whether viewers must log in as a user of the node; true by default. A viewer on the node's own machine need not
+    /// log in if the node has no password. If this is false, every request has all permissions, so the program must
+    /// authenticate its users itself.
     public var requiresLogin = true
-    /// The number of pages that may be open at once.
+    /// The maximum number of console pages that may be open at once; 64 by default.
     public var viewersMax = 64
 
-    /// The defaults.
+    /// Creates the default configuration: a read-only console at `127.0.0.1:8080` that requires a login.
     public init() {}
 
-    /// The defaults, on another port.
+    /// Creates a configuration with the given port and write permission, and the defaults for all other settings. With
+    /// a `port` of `nil`, the console opens no port of its own.
     public init(port: Int?, allowsWrites: Bool = false) {
       self.port = port
       self.allowsWrites = allowsWrites
@@ -49,9 +54,10 @@ public final class Console: Service, Sendable {
   private let configuration: Configuration
   private let boundPort = Mutex<Int?>(nil)
 
-  /// A console for a node, which may not have started yet.
+  /// Creates a console for a node. The node need not have started yet.
   ///
-  /// - Parameter services: shows the queues and recurring tasks that the program has created from it.
+  /// - Parameter services: if given, the console also shows the job queues and recurring tasks that the program has
+  ///   created from these services.
   public init(_ node: Node, configuration: Configuration = Configuration(), services: Services? = nil) {
     self.configuration = configuration
     var settings = ConsoleSite.Settings()
@@ -68,12 +74,14 @@ public final class Console: Service, Sendable {
     site = ConsoleSite(node.host, settings)
   }
 
-  /// The open port; nil if there is none.
+  /// The port on which the console is listening; `nil` while the console is not running, or if it has no port of its
+  /// own.
   public var port: Int? { boundPort.withLock { $0 } }
 
   /// Serves the console until the service shuts down.
   ///
-  /// - Throws: `addressUnavailable` if the port cannot be opened, or if strangers could use it without a password.
+  /// - Throws: `addressUnavailable` if the port cannot be opened, or if other machines could use the console without a
+  ///   password.
   public func run() async throws {
     var server: WebServer?
     if let port = configuration.port {

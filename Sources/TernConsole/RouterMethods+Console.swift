@@ -12,10 +12,10 @@ extension RouterMethods {
   /// let app = Application(router: router, services: [node, console])
   /// ```
   ///
-  /// Viewers log in as users of the node. With a request context that conforms to `RemoteAddressRequestContext`, those
-  /// on the same machine need not if the node has no password.
+  /// Viewers log in as users of the node. If the request context conforms to `RemoteAddressRequestContext` and the node
+  /// has no password, viewers on the same machine need not log in.
   ///
-  /// - Parameter path: without parameters
+  /// - Parameter path: the console's base path, which must not contain route parameters.
   @discardableResult
   public func addConsole(_ console: Console, at path: String = "tern") -> Self {
     let base = path.split(separator: "/").joined(separator: "/")

@@ -3,7 +3,8 @@ public import Hummingbird
 internal import Tern
 public import TernServices
 
-/// Answers 429 when a client has used up its limit. The usual headers of every response say how much is left.
+/// A middleware that answers with status 429 when a client has used up its rate limit. The `RateLimit-*` headers of a
+/// response tell the client how much of the limit is left.
 ///
 /// ```swift
 /// let api = services.rateLimiter("api", .slidingWindow(100, per: .seconds(60)))
@@ -14,10 +15,12 @@ public struct RateLimitMiddleware<Context: RequestContext>: RouterMiddleware {
   private let client: @Sendable (Request, Context) -> String?
   private let admitsWithoutLeader: Bool
 
+  /// Creates a middleware that counts requests against `limiter`.
+  ///
   /// - Parameters:
-  ///   - admitsWithoutLeader: whether to admit requests while no leader can be reached; otherwise they get 503.
-  ///   - client: returns the client that a request counts for, or `nil` not to count it. If there is a proxy, take the
-  ///     address from a header that it sets.
+  ///   - admitsWithoutLeader: whether to admit requests while no leader can be reached; otherwise they get status 503.
+  ///   - client: returns the client whose limit a request counts against, or `nil` to exempt the request. Behind a
+  ///     proxy, take the client's address from a header that the proxy sets.
   public init(
     _ limiter: RateLimiter, admitsWithoutLeader: Bool = true, client: @escaping @Sendable (Request, Context) -> String?
   ) {
@@ -26,7 +29,8 @@ public struct RateLimitMiddleware<Context: RequestContext>: RouterMiddleware {
     self.client = client
   }
 
-  /// Passes the request on, or refuses it.
+  /// Counts the request against its client's limit. Passes the request to `next` if it is allowed, and otherwise throws
+  /// an HTTP error with status 429.
   public func handle(
     _ request: Request, context: Context, next: (Request, Context) async throws -> Response
   ) async throws -> Response {
@@ -48,7 +52,8 @@ public struct RateLimitMiddleware<Context: RequestContext>: RouterMiddleware {
 }
 
 extension RateDecision {
-  /// `TernServices/RateDecision/headers` for Hummingbird.
+  /// The decision's HTTP headers (`RateLimit-Limit`, `RateLimit-Remaining`, `RateLimit-Reset`, and `Retry-After` for a
+  /// refusal), as fields for a Hummingbird response.
   public var fields: HTTPFields {
     var fields = HTTPFields()
     for (name, value) in headers {

@@ -8,9 +8,9 @@ public import Tern
 /// router.add(middleware: ReadYourWritesMiddleware(node))
 /// ```
 ///
-/// The response to a request that has written carries a `ConsistencyToken` in a cookie, and in the header `Tern-Token`
-/// for clients without cookies. A request with either waits until this instance has the writes, so its handler can use
-/// local reads. A handler that throws sends no token.
+/// The response to a request that has written data carries a `ConsistencyToken` in a cookie, and in the header
+/// `Tern-Token` for clients without cookies. A request that sends the cookie or the header waits until this instance
+/// has received those writes, so its handler can use local reads. If a handler throws, the response has no token.
 public struct ReadYourWritesMiddleware<Context: RequestContext>: RouterMiddleware {
   /// The wait for a token, which may be forged, or belong to writes that a failover has lost. Then the leader is asked
   /// instead.
@@ -22,11 +22,14 @@ public struct ReadYourWritesMiddleware<Context: RequestContext>: RouterMiddlewar
   private let lifetime: Duration
   private let isSecure: Bool
 
+  /// Creates a middleware that waits for a client's earlier writes to arrive in `store`.
+  ///
   /// - Parameters:
   ///   - store: this instance's node.
   ///   - cookie: the name of the cookie and of the header.
-  ///   - lifetime: how long a client keeps the cookie. It should exceed the lag of any instance that gets requests.
-  ///   - isSecure: whether browsers send the cookie over HTTPS only. Turn it off for tests without HTTPS.
+  ///   - lifetime: how long a client keeps the cookie. This should exceed the replication lag of every instance that
+  ///     receives requests.
+  ///   - isSecure: whether browsers send the cookie over HTTPS only. Pass false for tests without HTTPS.
   public init(
     _ store: any KeyspaceTransacting, cookie: String = "tern-token", lifetime: Duration = .seconds(60),
     isSecure: Bool = true
@@ -40,7 +43,7 @@ public struct ReadYourWritesMiddleware<Context: RequestContext>: RouterMiddlewar
 
   /// Runs the request once this instance has the client's earlier writes.
   ///
-  /// - Throws: 503 if it cannot get them.
+  /// - Throws: an HTTP error with status 503 if this instance cannot obtain the client's writes.
   public func handle(
     _ request: Request, context: Context, next: (Request, Context) async throws -> Response
   ) async throws -> Response {

@@ -14,14 +14,14 @@ public import Tern
 extension Response {
   /// Sends each result of `store.observe` as a server-sent event with JSON data.
   ///
-  /// The closure runs once before this returns, so its error, such as "not found", decides the status. The response
-  /// ends when the client leaves, the service shuts down gracefully, or the node stops. A later error of the closure
-  /// closes the connection, and a browser's `EventSource` then reconnects.
+  /// The observed closure runs once before this method returns, so an error that it throws, such as "not found",
+  /// decides the HTTP status. The response ends when the client disconnects, the service shuts down gracefully, or the
+  /// node stops. If the closure throws later, the connection closes, and a browser's `EventSource` then reconnects.
   ///
   /// - Parameters:
   ///   - request: the handler's request. Leave its body unread: the response reads it to notice a closed connection.
-  ///   - heartbeat: the interval of a comment line, which keeps proxies from closing a silent connection.
-  ///   - encoder: nil for the default of Hummingbird's responses, which has ISO 8601 dates.
+  ///   - heartbeat: how often to send a comment line, which keeps proxies from closing an idle connection.
+  ///   - encoder: encodes each result. With `nil`, dates are in ISO 8601, as in Hummingbird's own responses.
   public static func serverSentEvents<Value: Encodable>(
     _ results: LiveResult<Value>, for request: Request, heartbeat: Duration = .seconds(15), encoder: JSONEncoder? = nil
   ) async throws -> Response {
@@ -31,9 +31,15 @@ extension Response {
     return EventStream(events: results, heartbeat: heartbeat, encoder: encoder).response(to: request)
   }
 
-  /// Sends each element of any sequence as a server-sent event with JSON data, such as a live query or chat messages.
+  /// Sends each element of an asynchronous sequence, such as a live query or chat messages, as a server-sent event with
+  /// JSON data.
   ///
-  /// It takes the next element only when the client can receive more. The parameters are those for a `LiveResult`.
+  /// The response takes the next element only when the client can receive more.
+  ///
+  /// - Parameters:
+  ///   - request: the handler's request. Leave its body unread: the response reads it to notice a closed connection.
+  ///   - heartbeat: how often to send a comment line, which keeps proxies from closing an idle connection.
+  ///   - encoder: encodes each element. With `nil`, dates are in ISO 8601, as in Hummingbird's own responses.
   @_disfavoredOverload
   public static func serverSentEvents<Events: AsyncSequence & Sendable>(
     _ events: Events, for request: Request, heartbeat: Duration = .seconds(15), encoder: JSONEncoder? = nil

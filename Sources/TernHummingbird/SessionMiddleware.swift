@@ -3,7 +3,7 @@ internal import Synchronization
 internal import Tern
 public import TernServices
 
-/// The session of one request. Set ``value`` to begin one or to change it, and to nil to end it.
+/// The session of one request. Assign to ``value`` to begin or change the session, and assign `nil` to end it.
 public final class RequestSession<Value: Codable & Sendable>: Sendable {
   private struct State {
     var value: Value?
@@ -12,7 +12,7 @@ public final class RequestSession<Value: Codable & Sendable>: Sendable {
   }
   private let state = Mutex(State())
 
-  /// A request without a session.
+  /// Creates an empty session holder for a new request. ``SessionMiddleware`` loads the stored session into it.
   public init() {}
 
   /// The session's value; `nil` if there is no session.
@@ -26,8 +26,8 @@ public final class RequestSession<Value: Codable & Sendable>: Sendable {
     }
   }
 
-  /// Gives the session a new id with the response. Call it after signing in, so that an id that was known before is
-  /// useless.
+  /// Gives the session a new id, which is sent with the response. Call this method after the user signs in, so that the
+  /// previous id is useless to anyone who knew it.
   public func renewID() { state.withLock { $0.needsID = true } }
 
   fileprivate func begin(_ value: Value?) { state.withLock { $0 = State(value: value) } }
@@ -36,7 +36,7 @@ public final class RequestSession<Value: Codable & Sendable>: Sendable {
   }
 }
 
-/// A request's context with a session:
+/// A request context that holds the request's session:
 ///
 /// ```swift
 /// struct ShopContext: SessionRequestContext {
@@ -48,11 +48,12 @@ public final class RequestSession<Value: Codable & Sendable>: Sendable {
 public protocol SessionRequestContext: RequestContext {
   /// The type of a session's value.
   associatedtype SessionValue: Codable & Sendable
-  /// One for each request.
+  /// The session of this request. Each request needs a `RequestSession` object of its own.
   var session: RequestSession<SessionValue> { get }
 }
 
-/// Finds the session of a request by its cookie, and stores changes before the response is sent.
+/// A middleware that loads a request's session by its cookie, and stores changes to the session before the response is
+/// sent.
 ///
 /// ```swift
 /// router.add(middleware: SessionMiddleware(services.sessions("web", of: User.self)))
@@ -66,18 +67,22 @@ public struct SessionMiddleware<Context: SessionRequestContext>: RouterMiddlewar
   private let cookie: String
   private let isSecure: Bool
 
+  /// Creates a middleware that keeps its sessions in `sessions`.
+  ///
   /// - Parameters:
-  ///   - cookie: the cookie's name.
-  ///   - isSecure: whether browsers send the cookie over HTTPS only. Turn it off for tests without HTTPS.
+  ///   - cookie: the name of the cookie that holds the session id.
+  ///   - isSecure: whether browsers send the cookie over HTTPS only. Pass false for tests without HTTPS.
   public init(_ sessions: Sessions<Context.SessionValue>, cookie: String = "session", isSecure: Bool = true) {
     self.sessions = sessions
     self.cookie = cookie
     self.isSecure = isSecure
   }
 
-  /// Runs the request with its session. If this version of the program cannot read the session, the request has none.
+  /// Loads the request's session, calls `next`, and stores any change to the session. If this version of the program
+  /// cannot decode the stored session, the request runs without a session.
   ///
-  /// - Throws: 503 if no leader could be reached, as a failover must not sign users out.
+  /// - Throws: an HTTP error with status 503 if no leader could be reached. The request does not run without its
+  ///   session, because a failover must not sign users out.
   public func handle(
     _ request: Request, context: Context, next: (Request, Context) async throws -> Response
   ) async throws -> Response {

@@ -15,7 +15,7 @@ public struct TernErrorMiddleware<Context: RequestContext>: RouterMiddleware {
   /// Creates the middleware.
   public init() {}
 
-  /// Runs the request.
+  /// Calls `next`, and converts a `TernError` that it throws into an HTTP error with the matching status.
   public func handle(
     _ request: Request, context: Context, next: (Request, Context) async throws -> Response
   ) async throws -> Response {

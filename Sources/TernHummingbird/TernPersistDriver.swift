@@ -1,26 +1,26 @@
 public import Hummingbird
 public import Tern
 
-/// Hummingbird's storage for values that outlive a request, shared by all instances. The keys are
-/// `{tern:persist}:value:KEY`.
+/// A Hummingbird `PersistDriver` that stores values in Tern, where they outlive a request and all instances share them.
+/// Each value is stored at `{tern:persist}:value:KEY`.
 ///
 /// ```swift
 /// let persist = TernPersistDriver(node.keyspace)
 /// try await persist.set(key: "greeting", value: "hello", expires: .seconds(60))
 /// ```
 ///
-/// Every value is read from the leader, and written as durably as the cluster is configured for. The driver needs no
-/// `shutdown`.
+/// Every value is read from the leader, and written with the cluster's configured durability. You need not call
+/// `shutdown` on the driver.
 public struct TernPersistDriver: PersistDriver {
   private let leader: any KeyspaceLeading
 
-  /// A driver on a program's data.
+  /// Creates a driver that stores its values in a program's keyspace.
   public init(_ store: TernKeyspace) { leader = store.leader }
 
-  /// A driver on a node, or on the `SimulatedCluster` of the product `TernTesting`.
+  /// Creates a driver that stores its values through a node, or in the `SimulatedCluster` of the product `TernTesting`.
   public init(_ store: any KeyspaceTransacting) { leader = Self.leader(of: store) }
 
-  /// A driver on a `RedisClusterKeyspace` or a `node.leader`.
+  /// Creates a driver that stores its values through a `RedisClusterKeyspace` or a `node.leader`.
   public init(_ store: any KeyspaceLeading) { leader = store }
 
   private static func name(_ key: String) -> Bytes { Bytes("{tern:persist}:value:" + key) }
@@ -35,9 +35,10 @@ public struct TernPersistDriver: PersistDriver {
     Int(max(1, min(Double(1 << 50), duration / .milliseconds(1))))
   }
 
-  /// Stores a value under a key that does not exist.
+  /// Stores a value under a key that does not exist yet.
   ///
-  /// - Throws: `PersistError.duplicate` if it does; errors of a command.
+  /// - Throws: `PersistError.duplicate` if the key exists; a `TernError` if the request fails, such as `unavailable`
+  ///   while there is no leader.
   public func create<Object: Codable & Sendable>(key: String, value: Object, expires: Duration?) async throws {
     let bytes = try leader.coder.bytes(of: value)
     let reply =
@@ -49,7 +50,8 @@ public struct TernPersistDriver: PersistDriver {
     if reply.isNull { throw PersistError.duplicate }
   }
 
-  /// Stores a value, and replaces an existing one. Without `expires` the key keeps its lifetime.
+  /// Stores a value under a key, replacing any existing value. If `expires` is `nil`, an existing key keeps its expiry
+  /// time.
   public func set<Object: Codable & Sendable>(key: String, value: Object, expires: Duration?) async throws {
     let bytes = try leader.coder.bytes(of: value)
     if let expires {
@@ -59,17 +61,20 @@ public struct TernPersistDriver: PersistDriver {
     }
   }
 
-  /// The value under a key; nil if there is none.
+  /// Returns the value stored under a key, or `nil` if the key does not exist.
   ///
-  /// - Throws: `PersistError.invalidConversion` if it is of another type; errors of a command.
+  /// - Throws: `PersistError.invalidConversion` if the value cannot be decoded as `type`; a `TernError` if the request
+  ///   fails, such as `unavailable` while there is no leader.
   public func get<Object: Codable & Sendable>(key: String, as type: Object.Type) async throws -> Object? {
     guard let bytes = try await leader.run(.command("GET", Self.name(key))).bytes else { return nil }
     return try decoded(bytes, as: type)
   }
 
-  /// The value under a key, and how much longer it lives; nil if it does not expire.
+  /// Returns the value stored under a key with its remaining lifetime, or `nil` if the key does not exist. The `ttl` is
+  /// `nil` if the key does not expire.
   ///
-  /// - Throws: as ``get(key:as:)``.
+  /// - Throws: `PersistError.invalidConversion` if the value cannot be decoded as `type`; a `TernError` if the request
+  ///   fails, such as `unavailable` while there is no leader.
   public func getWithTTL<Object: Codable & Sendable>(
     key: String, as type: Object.Type
   ) async throws -> (object: Object, ttl: Duration?)? {

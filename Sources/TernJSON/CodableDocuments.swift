@@ -1,11 +1,12 @@
 public import Tern
 
-/// Documents and their parts as values of the program's types. They are always coded by `JSONValueCoder`, whatever
-/// coder the node has, so `@Default` and `Versioned` work.
+/// Commands that read and write JSON documents, or parts of them, as values of the program's own types. These values
+/// are always coded by `JSONValueCoder`, whichever coder the node has, so `@Default` and `Versioned` work.
 extension KeyspaceCommand {
-  /// Sets or adds a value at a path; by default the whole document. The result is false if nothing was set.
+  /// A command that encodes `value` as JSON and sets or adds it at `path`, which by default is the whole document. The
+  /// result is false if nothing was set, for example because `condition` was not met.
   ///
-  /// - Throws: `notEncodable`.
+  /// - Throws: `notEncodable` if a value cannot be encoded as JSON.
   public static func jsonSet(
     _ key: some KeyspaceBytes, path: some KeyspaceBytes = "$", value: some Encodable,
     condition: JSONSET.Condition? = nil
@@ -13,19 +14,19 @@ extension KeyspaceCommand {
     .jsonSet(key, path: path, json: try text(of: value), condition: condition)
   }
 
-  /// Merges the properties of a value into the objects at a path (RFC 7396). Synthesized encoders omit nil, so such
-  /// properties stay as they are.
+  /// A command that merges the properties of `value` into the JSON objects at `path` (RFC 7396). Synthesized encoders
+  /// omit properties that are `nil`, so the document keeps its stored values for those properties.
   ///
-  /// - Throws: `notEncodable`.
+  /// - Throws: `notEncodable` if a value cannot be encoded as JSON.
   public static func jsonMerge(_ key: some KeyspaceBytes, path: some KeyspaceBytes = "$", value: some Encodable)
     throws(TernError) -> Self
   where Value == Void {
     .jsonMerge(key, path: path, json: try text(of: value))
   }
 
-  /// Appends values to the arrays at a path. The result has their new lengths.
+  /// A command that appends `values` to each JSON array at `path`. The result holds the new length of each array.
   ///
-  /// - Throws: `notEncodable`.
+  /// - Throws: `notEncodable` if a value cannot be encoded as JSON.
   public static func jsonArrappend(_ key: some KeyspaceBytes, path: some KeyspaceBytes, values: [some Encodable])
     throws(TernError) -> Self
   where Value == [Int?] {
@@ -34,8 +35,8 @@ extension KeyspaceCommand {
     return .jsonArrappend(key, path: path, jsons: texts)
   }
 
-  /// The first value at a path; by default the whole document. The result is nil if there is no such key, or a path
-  /// with `$` has no match.
+  /// A command that decodes the first JSON value at `path`, which by default is the whole document. The result is `nil`
+  /// if the key does not exist, or if a path that begins with `$` matches nothing.
   public static func jsonGet<Part: Decodable & SendableMetatype>(
     _ key: some KeyspaceBytes, path: some KeyspaceBytes = "$", as type: Part.Type
   )
@@ -47,7 +48,7 @@ extension KeyspaceCommand {
     }
   }
 
-  /// All values at a path.
+  /// A command that decodes all JSON values that match `path`. The result is empty if the key does not exist.
   public static func jsonGet<Part: Decodable & SendableMetatype>(
     _ key: some KeyspaceBytes, path: some KeyspaceBytes, allAs type: Part.Type
   )
@@ -59,7 +60,8 @@ extension KeyspaceCommand {
     }
   }
 
-  /// For each key, the first value at a path, or nil.
+  /// A command that decodes the first JSON value at `path` in each of `keys`. The result has one element for each key,
+  /// which is `nil` if the key has no such value.
   public static func jsonMget<Part: Decodable & SendableMetatype>(
     keys: [some KeyspaceBytes], path: some KeyspaceBytes = "$", as type: Part.Type
   ) -> Self where Value == [Part?] {

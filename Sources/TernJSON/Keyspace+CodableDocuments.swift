@@ -1,8 +1,8 @@
 public import Tern
 
 extension KeyspaceReading where Self: ~Copyable {
-  /// The first value at a path; by default the whole document. nil if there is no such key, or a path with `$` has no
-  /// match.
+  /// Decodes the first JSON value at `path`, which by default is the whole document. Returns `nil` if the key does not
+  /// exist, or if a path that begins with `$` matches nothing.
   ///
   /// - Throws: `notConvertible` or `newerVersion` if a value cannot be decoded; the command's error reply.
   public func jsonGet<Part: Decodable & SendableMetatype>(
@@ -13,7 +13,7 @@ extension KeyspaceReading where Self: ~Copyable {
     try run(.jsonGet(key, path: path, as: type))
   }
 
-  /// All values at a path.
+  /// Decodes all JSON values that match `path`. Returns an empty array if the key does not exist.
   ///
   /// - Throws: `notConvertible` or `newerVersion` if a value cannot be decoded; the command's error reply.
   public func jsonGet<Part: Decodable & SendableMetatype>(
@@ -24,7 +24,8 @@ extension KeyspaceReading where Self: ~Copyable {
     try run(.jsonGet(key, path: path, allAs: type))
   }
 
-  /// For each key, the first value at a path, or nil.
+  /// Decodes the first JSON value at `path` in each of `keys`. Returns one element for each key, which is `nil` if the
+  /// key has no such value.
   ///
   /// - Throws: `notConvertible` or `newerVersion` if a value cannot be decoded; the command's error reply.
   public func jsonMget<Part: Decodable & SendableMetatype>(
@@ -37,9 +38,10 @@ extension KeyspaceReading where Self: ~Copyable {
 }
 
 extension KeyspaceWriting where Self: ~Copyable {
-  /// Sets or adds a value at a path; by default the whole document. Returns false if nothing was set.
+  /// Encodes `value` as JSON and sets or adds it at `path`, which by default is the whole document. Returns false if
+  /// nothing was set, for example because `condition` was not met.
   ///
-  /// - Throws: `notEncodable`; the command's error reply.
+  /// - Throws: `notEncodable` if a value cannot be encoded as JSON; the command's error reply.
   @discardableResult
   public func jsonSet(
     _ key: some KeyspaceBytes, path: some KeyspaceBytes = "$", value: some Encodable,
@@ -50,18 +52,18 @@ extension KeyspaceWriting where Self: ~Copyable {
     try run(.jsonSet(key, path: path, value: value, condition: condition))
   }
 
-  /// Merges the properties of a value into the objects at a path (RFC 7396).
+  /// Merges the properties of `value` into the JSON objects at `path` (RFC 7396).
   ///
-  /// - Throws: `notEncodable`; the command's error reply.
+  /// - Throws: `notEncodable` if a value cannot be encoded as JSON; the command's error reply.
   public func jsonMerge(_ key: some KeyspaceBytes, path: some KeyspaceBytes = "$", value: some Encodable)
     throws(TernError)
   {
     try run(.jsonMerge(key, path: path, value: value))
   }
 
-  /// Appends values to the arrays at a path, and returns their new lengths.
+  /// Appends `values` to each JSON array at `path`, and returns the new length of each array.
   ///
-  /// - Throws: `notEncodable`; the command's error reply.
+  /// - Throws: `notEncodable` if a value cannot be encoded as JSON; the command's error reply.
   @discardableResult
   public func jsonArrappend(_ key: some KeyspaceBytes, path: some KeyspaceBytes, values: [some Encodable])
     throws(TernError) -> [Int?]
@@ -71,8 +73,8 @@ extension KeyspaceWriting where Self: ~Copyable {
 }
 
 extension KeyspaceLeading {
-  /// The first value at a path; by default the whole document. nil if there is no such key, or a path with `$` has no
-  /// match.
+  /// Decodes the first JSON value at `path`, which by default is the whole document. Returns `nil` if the key does not
+  /// exist, or if a path that begins with `$` matches nothing.
   ///
   /// - Throws: `notConvertible` or `newerVersion` if a value cannot be decoded; the command's error reply.
   public func jsonGet<Part: Decodable & SendableMetatype>(
@@ -83,7 +85,7 @@ extension KeyspaceLeading {
     try await run(.jsonGet(key, path: path, as: type))
   }
 
-  /// All values at a path.
+  /// Decodes all JSON values that match `path`. Returns an empty array if the key does not exist.
   ///
   /// - Throws: `notConvertible` or `newerVersion` if a value cannot be decoded; the command's error reply.
   public func jsonGet<Part: Decodable & SendableMetatype>(
@@ -94,7 +96,8 @@ extension KeyspaceLeading {
     try await run(.jsonGet(key, path: path, allAs: type))
   }
 
-  /// For each key, the first value at a path, or nil.
+  /// Decodes the first JSON value at `path` in each of `keys`. Returns one element for each key, which is `nil` if the
+  /// key has no such value.
   ///
   /// - Throws: `notConvertible` or `newerVersion` if a value cannot be decoded; the command's error reply.
   public func jsonMget<Part: Decodable & SendableMetatype>(
@@ -105,9 +108,10 @@ extension KeyspaceLeading {
     try await run(.jsonMget(keys: keys, path: path, as: type))
   }
 
-  /// Sets or adds a value at a path; by default the whole document. Returns false if nothing was set.
+  /// Encodes `value` as JSON and sets or adds it at `path`, which by default is the whole document. Returns false if
+  /// nothing was set, for example because `condition` was not met.
   ///
-  /// - Throws: `notEncodable`; the command's error reply.
+  /// - Throws: `notEncodable` if a value cannot be encoded as JSON; the command's error reply.
   @discardableResult
   public func jsonSet(
     _ key: some KeyspaceBytes, path: some KeyspaceBytes = "$", value: some Encodable,
@@ -118,16 +122,16 @@ extension KeyspaceLeading {
     try await run(.jsonSet(key, path: path, value: value, condition: condition))
   }
 
-  /// Merges the properties of a value into the objects at a path (RFC 7396).
+  /// Merges the properties of `value` into the JSON objects at `path` (RFC 7396).
   ///
-  /// - Throws: `notEncodable`; the command's error reply.
+  /// - Throws: `notEncodable` if a value cannot be encoded as JSON; the command's error reply.
   public func jsonMerge(_ key: some KeyspaceBytes, path: some KeyspaceBytes = "$", value: some Encodable) async throws {
     try await run(.jsonMerge(key, path: path, value: value))
   }
 
-  /// Appends values to the arrays at a path, and returns their new lengths.
+  /// Appends `values` to each JSON array at `path`, and returns the new length of each array.
   ///
-  /// - Throws: `notEncodable`; the command's error reply.
+  /// - Throws: `notEncodable` if a value cannot be encoded as JSON; the command's error reply.
   @discardableResult
   public func jsonArrappend(_ key: some KeyspaceBytes, path: some KeyspaceBytes, values: [some Encodable]) async throws
     -> [Int?]

@@ -1,7 +1,8 @@
 public import Tern
 
 extension TernKeyspace {
-  /// The first value at a path; by default the whole document. nil if the key is missing, or a `$` path has no match.
+  /// Decodes the first JSON value at `path`, which by default is the whole document. Returns `nil` if the key does not
+  /// exist, or if a path that begins with `$` matches nothing.
   ///
   /// - Throws: `notConvertible` or `newerVersion` if a value cannot be decoded; the command's error reply.
   public func jsonGet<Part: Decodable & SendableMetatype>(
@@ -11,7 +12,7 @@ extension TernKeyspace {
     try await run(.jsonGet(key, path: path, as: type), fileID: fileID, line: line)
   }
 
-  /// All values at a path.
+  /// Decodes all JSON values that match `path`. Returns an empty array if the key does not exist.
   ///
   /// - Throws: `notConvertible` or `newerVersion` if a value cannot be decoded; the command's error reply.
   public func jsonGet<Part: Decodable & SendableMetatype>(
@@ -21,7 +22,8 @@ extension TernKeyspace {
     try await run(.jsonGet(key, path: path, allAs: type), fileID: fileID, line: line)
   }
 
-  /// For each key, the first value at a path, or nil.
+  /// Decodes the first JSON value at `path` in each of `keys`. Returns one element for each key, which is `nil` if the
+  /// key has no such value.
   ///
   /// - Throws: `notConvertible` or `newerVersion` if a value cannot be decoded; the command's error reply.
   public func jsonMget<Part: Decodable & SendableMetatype>(
@@ -31,9 +33,10 @@ extension TernKeyspace {
     try await run(.jsonMget(keys: keys, path: path, as: type), fileID: fileID, line: line)
   }
 
-  /// Sets or adds a value at a path; by default the whole document. Returns false if nothing was set.
+  /// Encodes `value` as JSON and sets or adds it at `path`, which by default is the whole document. Returns false if
+  /// nothing was set, for example because `condition` was not met.
   ///
-  /// - Throws: `notEncodable`; the command's error reply.
+  /// - Throws: `notEncodable` if a value cannot be encoded as JSON; the command's error reply.
   @discardableResult
   public func jsonSet(
     _ key: some KeyspaceBytes, path: some KeyspaceBytes = "$", value: some Encodable,
@@ -42,9 +45,9 @@ extension TernKeyspace {
     try await run(.jsonSet(key, path: path, value: value, condition: condition), fileID: fileID, line: line)
   }
 
-  /// Merges the properties of a value into the objects at a path (RFC 7396).
+  /// Merges the properties of `value` into the JSON objects at `path` (RFC 7396).
   ///
-  /// - Throws: `notEncodable`; the command's error reply.
+  /// - Throws: `notEncodable` if a value cannot be encoded as JSON; the command's error reply.
   public func jsonMerge(
     _ key: some KeyspaceBytes, path: some KeyspaceBytes = "$", value: some Encodable, fileID: StaticString = #fileID,
     line: UInt = #line
@@ -52,9 +55,9 @@ extension TernKeyspace {
     try await run(.jsonMerge(key, path: path, value: value), fileID: fileID, line: line)
   }
 
-  /// Appends values to the arrays at a path, and returns their new lengths.
+  /// Appends `values` to each JSON array at `path`, and returns the new length of each array.
   ///
-  /// - Throws: `notEncodable`; the command's error reply.
+  /// - Throws: `notEncodable` if a value cannot be encoded as JSON; the command's error reply.
   @discardableResult
   public func jsonArrappend(
     _ key: some KeyspaceBytes, path: some KeyspaceBytes, values: [some Encodable], fileID: StaticString = #fileID,

@@ -2,8 +2,9 @@ public import Tern
 internal import TernQueryEngine
 
 extension NodeModule {
-  /// Indexes of hashes and JSON documents: the `FT.*` commands of Redis 8, for clients and for the methods of this
-  /// product. Queries of a ``SearchableRecord`` work without it.
+  /// The module that adds indexes of hashes and JSON documents to a node. It provides the `FT.*` commands of Redis 8,
+  /// both to clients and to the Swift methods of this product. Searches of a ``SearchableRecord`` do not need this
+  /// module.
   ///
   /// A cursor of `FT.AGGREGATE` counts towards `maxmemory`, and reads its pages from a snapshot. If cursors and the old
   /// values of snapshots exceed a quarter of `maxmemory`, the oldest cursor is closed. `FT.DROPINDEX … DD` blocks other

@@ -18,13 +18,13 @@ package struct LeaseMark: Codable, Hashable, Sendable {
 /// nothing change for `expiryFactor` leases, by theirs. As they began to look after the last renewal was sent, the
 /// holder has given up first, unless its clock is a fifth slower.
 package struct LeaseTimer: Sendable {
-  private struct Sight {
+  private struct Observation {
     var mark: LeaseMark
     var since: Duration
   }
-  private var sights: [Bytes: Sight] = [:]
+  private var observations: [Bytes: Observation] = [:]
   /// When there are more, all are forgotten, and waiting for a silent holder starts again.
-  private static let sightsMax = 4096
+  private static let observationsMax = 4096
   private let expiryFactor: Double
 
   package init(expiryFactor: Double = 1.25) { self.expiryFactor = expiryFactor }
@@ -33,23 +33,27 @@ package struct LeaseTimer: Sendable {
   ///
   /// - Parameter now: by the observer's own steady clock.
   package mutating func isAbandoned(_ name: Bytes, _ mark: LeaseMark, lease: Duration, at now: Duration) -> Bool {
-    if let sight = sights[name], sight.mark == mark { return now - sight.since >= lease * expiryFactor }
-    if sights.count >= Self.sightsMax { sights = [:] }
-    sights[name] = Sight(mark: mark, since: now)
+    if let observation = observations[name], observation.mark == mark {
+      return now - observation.since >= lease * expiryFactor
+    }
+    if observations.count >= Self.observationsMax { observations = [:] }
+    observations[name] = Observation(mark: mark, since: now)
     return false
   }
 
-  package mutating func forget(_ name: Bytes) { sights[name] = nil }
-  package mutating func forget(allBut names: Set<Bytes>) { sights = sights.filter { names.contains($0.key) } }
+  package mutating func forget(_ name: Bytes) { observations[name] = nil }
+  package mutating func forget(allBut names: Set<Bytes>) {
+    observations = observations.filter { names.contains($0.key) }
+  }
 }
 
 /// Shared by all tasks of a program, so that a task that asks only occasionally still notices an expired lease.
 final class LeaseTimers: Sendable {
-  private let watch = Mutex(LeaseTimer())
+  private let timer = Mutex(LeaseTimer())
 
   func isAbandoned(_ name: Bytes, _ mark: LeaseMark, lease: Duration, at now: Duration) -> Bool {
-    watch.withLock { $0.isAbandoned(name, mark, lease: lease, at: now) }
+    timer.withLock { $0.isAbandoned(name, mark, lease: lease, at: now) }
   }
 
-  func forget(_ name: Bytes) { watch.withLock { $0.forget(name) } }
+  func forget(_ name: Bytes) { timer.withLock { $0.forget(name) } }
 }

@@ -17,7 +17,7 @@ struct Tally: Sendable {
 }
 
 /// A timer for swift-metrics.
-struct Watch: Sendable {
+struct DurationMetric: Sendable {
   #if Metrics
     private let timer: Timer
     init(_ name: String, _ dimensions: [(String, String)] = []) {

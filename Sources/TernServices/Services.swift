@@ -9,9 +9,9 @@ public import Tern
 /// let report = try await services.withLock("report") { fence in try await makeReport() }
 /// ```
 ///
-/// Create one on every instance before it does any work. This also registers the modules' commands, which run on the
-/// leading instance. Copies share their state, and a node can have several `Services`. The article Services of the
-/// module Tern has an example of each module, and the guarantees.
+/// Create a `Services` value on every instance before the instance does any work. This also registers the services'
+/// commands, which run on the leading instance. Copies of the value share their state, and a node can have several
+/// `Services`. The article Services of the module Tern has an example of each service, and states the guarantees.
 public struct Services: Sendable {
   /// A failure for a `KeyspaceLeading` from outside of this package, and for the queue of a refused type.
   private var knownStore: Result<any ServiceStore, TernError>
@@ -24,8 +24,8 @@ public struct Services: Sendable {
   /// The queues that were created from these services, with those of recurring tasks.
   package let queueNames = QueueNames()
 
-  /// Services on a program's data. Each service chooses its own time limits, durability and freshness. With a copy for
-  /// another database than 0, all calls throw `noSuchDatabase`.
+  /// Creates services that store their data in a program's keyspace. Each service chooses its own time limits,
+  /// durability and freshness. If `store` selects a database other than 0, all calls throw `noSuchDatabase`.
   ///
   /// - Parameter logger: receives warnings, such as those about failed jobs and lost locks.
   public init(_ store: TernKeyspace, logger: Logger? = nil) {
@@ -33,7 +33,7 @@ public struct Services: Sendable {
     if store.database != 0 { knownStore = .failure(TernError(.noSuchDatabase, "the services are in database 0")) }
   }
 
-  /// Services on a node, or on the `SimulatedCluster` of the product `TernTesting`.
+  /// Creates services that store their data through a node, or in the `SimulatedCluster` of the product `TernTesting`.
   ///
   /// - Parameter logger: receives warnings, such as those about failed jobs and lost locks.
   public init(_ store: any KeyspaceTransacting, logger: Logger? = nil) {
@@ -48,10 +48,11 @@ public struct Services: Sendable {
       FindPause.self, AbortJob.self)
   }
 
-  /// Services on a `RedisClusterKeyspace`, or on the node of a `node.leader`, so that a program can choose.
+  /// Creates services that store their data in a `RedisClusterKeyspace`, or through the node of a `node.leader`, so
+  /// that a program can choose between the two at run time.
   ///
-  /// On a cluster, the data of each module are in one slot. Locks and queues whose names have a hash tag are in the
-  /// tag's slot, and the queue of a ``PartitionedJob`` is spread over all shards.
+  /// On a Redis Cluster, each kind of service keeps its data in one hash slot. Locks and queues whose names have a hash
+  /// tag are in the tag's slot, and the queue of a ``PartitionedJob`` is spread over all shards.
   ///
   /// - Parameter logger: receives warnings, such as those about failed jobs and lost locks.
   public init(_ store: any KeyspaceLeading, logger: Logger? = nil) {
@@ -171,8 +172,8 @@ extension Duration {
 extension TernError.Code {
   /// Another task holds the lock (``Services/withLock(_:lease:waiting:_:)``).
   public static let locked = TernError.Code(rawValue: "locked")
-  /// The lock was lost, and its task was cancelled; or a ``Fence`` is outdated.
+  /// The lock was lost while its task was running, so the task was cancelled; or a ``Fence`` no longer holds its lock.
   public static let lockLost = TernError.Code(rawValue: "lockLost")
-  /// The job is finished, or belongs to another worker by now (``JobTicket``).
+  /// The job of a ``JobTicket`` has finished, or now belongs to another worker.
   public static let jobLost = TernError.Code(rawValue: "jobLost")
 }

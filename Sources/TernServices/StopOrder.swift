@@ -2,7 +2,8 @@ internal import ServiceLifecycle
 internal import Tern
 
 /// Tells a service to end its work. A `ServiceGroup` stops its services one after the other, so the process may be
-/// killed before a service's turn. The order therefore comes as soon as the instance knows that it will stop.
+/// killed before the group reaches a service. The order therefore comes as soon as the instance knows that it will
+/// stop.
 struct StopOrder: Sendable {
   private let notice: StopNotice = StopNotice()
   private let clock: TaskClock

@@ -4,16 +4,17 @@ internal import TernEngine
 internal import TernNode
 internal import TernSimulation
 
-/// Closures run inside the leading node, like those of a program that embeds it. Each is one transaction, at one moment
-/// of virtual time. Time passes while nobody leads, and until the transaction is acknowledged: ``commandLimit`` at
-/// most, unless the call says otherwise.
+/// Closures run inside the leading node, as they do in a program that embeds that node. Each closure is one
+/// transaction, at one moment of virtual time. Virtual time passes while there is no leader, and until the transaction
+/// is acknowledged, but for at most ``commandLimit`` unless the call sets another limit.
 ///
-/// They throw the errors of `Node` and `Node.leader`: `unavailable` if nobody led in time, and nothing was applied;
-/// `outcomeUnknown` if the write was applied but may not survive (no quorum in time, or the leader crashed meanwhile).
-/// Inside a closure, calls of the cluster throw `reentrant`, and no time passes.
+/// These methods throw the errors of `Node` and `Node.leader`: `unavailable` if there was no leader in time, and
+/// nothing was applied; `outcomeUnknown` if the write was applied but may not survive, because no quorum confirmed it
+/// in time or the leader crashed. Inside a closure no time passes, and calls to the cluster throw `reentrant`.
 extension SimulatedCluster: KeyspaceTransacting {
-  /// Reads one consistent state. Where writes wait for a quorum, no failover can undo any of it. An unconfirmed read is
-  /// repeated, so `body` may run several times.
+  /// Runs `body` on one consistent state of the leader's data. If the cluster's writes wait for a quorum, no failover
+  /// can undo what `body` has read. A read that the quorum does not confirm is repeated, so `body` may run several
+  /// times.
   ///
   /// - Throws: errors of `body`, `noSuchDatabase`, `unavailable`, `reentrant`.
   public func read<Value>(
@@ -22,9 +23,11 @@ extension SimulatedCluster: KeyspaceTransacting {
     try readOnLeader(.usual, nil, database, fileID, line, body)
   }
 
-  /// The same with an explicit durability. `async` reads the leader's current data.
+  /// Runs `body` on one consistent state of the leader's data, and returns once that state is as durable as
+  /// `durability` requires. With `.async`, it reads the leader's current data without waiting.
   ///
-  /// - Throws: as above; `refused` if this cluster cannot promise the durability.
+  /// - Throws: errors of `body`, `noSuchDatabase`, `unavailable`, `reentrant`; `refused` if this cluster cannot provide
+  ///   the durability.
   @available(*, deprecated, message: "use keyspace.read { db in … }, with(consistency: .local) instead of .async")
   public func read<Value: Sendable>(
     database: Int = 0, durability: Node.Durability, fileID: StaticString = #fileID, line: UInt = #line,
@@ -33,10 +36,11 @@ extension SimulatedCluster: KeyspaceTransacting {
     try readOnLeader(.asked(durability), nil, database, fileID, line, body)
   }
 
-  /// The counterpart of `Node.read` with a required freshness. It reads on the leader. ``read(on:database:_:)`` reads
-  /// other nodes.
+  /// Runs `body` on data that are as fresh as `consistency` requires, like `Node.read`. This method always reads on the
+  /// leader; use ``read(on:database:_:)`` to read another node.
   ///
-  /// - Throws: as above; `stale` if a failover has lost the token's writes.
+  /// - Throws: errors of `body`, `noSuchDatabase`, `unavailable`, `reentrant`; `stale` if a failover has lost the
+  ///   writes of the consistency token.
   public func read<Value: Sendable>(
     _ consistency: ReadConsistency, within limit: Duration? = nil, database: Int = 0, fileID: StaticString = #fileID,
     line: UInt = #line, _ body: (borrowing Reader) throws -> Value
@@ -61,7 +65,8 @@ extension SimulatedCluster: KeyspaceTransacting {
     }
   }
 
-  /// Reads the current data of one node, as `node.read` does in its process. On a follower they may be out of date.
+  /// Runs `body` on the current data of the named node, as `node.read` does in that node's process. A follower's data
+  /// may be out of date.
   ///
   /// - Throws: errors of `body`, `noSuchDatabase`, `loading`, `reentrant`; `notRunning` if the node is down or
   ///   suspended, `other` if there is no node with that name.
@@ -74,8 +79,8 @@ extension SimulatedCluster: KeyspaceTransacting {
   func read<Value>(
     on name: String, _ wait: Wait, _ target: ReadTarget, checksSlots: Bool, _ body: (borrowing Reader) throws -> Value
   ) throws -> Value {
-    turn.lock()
-    defer { turn.unlock() }
+    stateLock.lock()
+    defer { stateLock.unlock() }
     let end: Int64 = world.now + commandLimit.wholeMilliseconds
     switch try attemptRead(
       on: try running(name), wait, after: nil, target, checksSlots: checksSlots, while: { world.now <= end }, body)
@@ -110,9 +115,9 @@ extension SimulatedCluster: KeyspaceTransacting {
     }
   }
 
-  /// Writes, as one transaction, which is undone if `body` throws. Like `Node.write`, it does not wait for the quorum:
-  /// a few milliseconds pass, in which the others usually get the write, but a leader that is cut off loses it.
-  /// `transaction` waits.
+  /// Runs `body` on the leader as one transaction, which is undone if `body` throws. Like `Node.write`, this method
+  /// does not wait for the quorum. A few milliseconds of virtual time pass, in which the other nodes usually receive
+  /// the write, but the write is lost if the leader is cut off. Use `transaction` to wait for the quorum.
   ///
   /// - Throws: errors of `body`, `noSuchDatabase`, `refused`, `unavailable`, `outcomeUnknown`, `reentrant`.
   @discardableResult
@@ -122,9 +127,11 @@ extension SimulatedCluster: KeyspaceTransacting {
     try writeOnLeader(.moment, database, fileID, line, body, after: { $1 })
   }
 
-  /// The same with an explicit durability.
+  /// Runs `body` on the leader as one transaction, and lets virtual time pass until the write is as durable as
+  /// `durability` requires.
   ///
-  /// - Throws: as above; `refused` also if this cluster cannot promise the durability.
+  /// - Throws: errors of `body`, `noSuchDatabase`, `unavailable`, `outcomeUnknown`, `reentrant`; `refused` if the
+  ///   leader refuses the write, or if this cluster cannot provide the durability.
   @available(*, deprecated, message: "use transaction(durability:) { db in … }, which also works on a follower")
   @discardableResult
   public func write<Value: Sendable>(
@@ -134,7 +141,8 @@ extension SimulatedCluster: KeyspaceTransacting {
     try writeOnLeader(.asked(durability), database, fileID, line, body, after: { $1 })
   }
 
-  /// The same, and also returns the position in the leader's log after the write.
+  /// Runs `body` on the leader as one transaction, and waits until the write is as durable as `durability` requires.
+  /// Returns the result of `body`, and a token for the position in the leader's log after the write.
   @available(
     *, deprecated, message: "use transaction(durability:), within ConsistencyToken.ofWrites if you need the token"
   )
@@ -160,8 +168,8 @@ extension SimulatedCluster: KeyspaceTransacting {
     after: (NodeCore, Value) -> Outcome
   ) throws -> Outcome {
     try perform(writes: true, wait, nil, fileID, line) { core in
-      try checkingSlots("\(fileID):\(line)") { watch in
-        let writer = try Writer(core.engine, database, coder: coder, watch: watch)
+      try checkingSlots("\(fileID):\(line)") { tracker in
+        let writer = try Writer(core.engine, database, coder: coder, watch: tracker)
         return try body(writer)
       }
     } after: {
@@ -242,8 +250,8 @@ extension SimulatedCluster {
     on name: String, writes: Bool, _ wait: Wait, _ limit: Duration?, _ body: (NodeCore) throws -> Value,
     after: (NodeCore, Value) -> Outcome
   ) throws -> Outcome {
-    turn.lock()
-    defer { turn.unlock() }
+    stateLock.lock()
+    defer { stateLock.unlock() }
     let end: Int64 = world.now + (limit ?? commandLimit).wholeMilliseconds
     switch try attempt(on: try running(name), writes: writes, wait, until: end, body, after: after) {
     case .done(let outcome): return outcome
@@ -269,8 +277,8 @@ extension SimulatedCluster {
     _ limit: Duration?, _ fileID: StaticString, _ line: UInt,
     _ attempt: (SimulatedNode, _ end: Int64) throws -> Attempt<Outcome>
   ) throws -> Outcome {
-    turn.lock()
-    defer { turn.unlock() }
+    stateLock.lock()
+    defer { stateLock.unlock() }
     if isInClosure { throw Self.reentrant }
     let limit = limit ?? commandLimit
     let end = world.now + limit.wholeMilliseconds
@@ -298,8 +306,8 @@ extension SimulatedCluster {
     from sender: SimulatedInstance, _ leader: SimulatedLeader, until end: Int64, _ body: (NodeCore) throws -> Value,
     after: (NodeCore, Value) -> Value, relayed: (_ end: Int64) throws -> LeaderAttempt<Value>
   ) throws -> Value {
-    turn.lock()
-    defer { turn.unlock() }
+    stateLock.lock()
+    defer { stateLock.unlock() }
     var attempts: LeaderAttempts = try LeaderAttempts(within: leader.timeLimit, database: leader.database)
     while true {
       var outcome: LeaderAttempt<Value> = .again("there is no leader")

@@ -3,12 +3,13 @@ public import Tern
 internal import TernEngine
 internal import TernSimulation
 
-/// Every command is a method of the cluster, by the names that `Node` has for them. Code written for
-/// `some KeyspaceWriting` runs in a transaction, on a node, and here, where a test can crash the leader in the middle
-/// of it.
+/// Every command is a method of the cluster, with the same name as on `Node`. Code written for `some KeyspaceWriting`
+/// therefore runs in a transaction, on a node, and on a simulated cluster, where a test can crash the leader between
+/// two commands.
 ///
-/// A command goes over the simulated network to the primary that the sentinels name. Virtual time passes until it is
-/// answered. While nobody leads, it waits for ``commandLimit`` at most, like a command of `Node.leader`.
+/// A command travels over the simulated network to the primary that the sentinels name, and virtual time passes until
+/// the reply arrives. While there is no leader, the command waits for at most ``commandLimit``, like a command of
+/// `Node.leader`.
 extension SimulatedCluster: KeyspaceWriting {
   /// Runs a command on the primary, on database 0.
   ///
@@ -16,8 +17,8 @@ extension SimulatedCluster: KeyspaceWriting {
   ///   `outcomeUnknown`: it was sent, and may or may not have been applied, or may not survive. `reentrant`: the call
   ///   was made inside a closure of the cluster.
   public func execute(_ request: KeyspaceRequest) throws(TernError) -> Reply {
-    turn.lock()
-    defer { turn.unlock() }
+    stateLock.lock()
+    defer { stateLock.unlock() }
     if isInClosure { throw Self.reentrant }
     let writes = try request.writes(in: commands)
     try slotRule.check([request], in: commands) { warnings.append($0.message) }

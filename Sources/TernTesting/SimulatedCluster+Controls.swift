@@ -2,45 +2,46 @@ internal import Foundation
 public import Tern
 internal import TernSimulation
 
-/// Faults of single processes, by their names: `node-0`, `node-1`, …, and `sentinel-0`, `sentinel-1`, ….
+/// Faults of individual processes. The processes are named `node-0`, `node-1`, …, and `sentinel-0`, `sentinel-1`, ….
 extension SimulatedCluster {
   /// The data nodes' names.
-  public var nodeNames: [String] { turn.withLock { world.nodes.map { $0.name } } }
+  public var nodeNames: [String] { stateLock.withLock { world.nodes.map { $0.name } } }
 
   /// The sentinels' names.
-  public var sentinelNames: [String] { turn.withLock { world.sentinels.map { $0.name } } }
+  public var sentinelNames: [String] { stateLock.withLock { world.sentinels.map { $0.name } } }
 
-  /// The name of the current leader, even if nobody follows it yet; nil while nobody leads. ``primary`` is the leader
-  /// of a settled cluster.
+  /// The name of the current leader, even if no node follows it yet; `nil` while there is no leader. In contrast,
+  /// ``primary`` names the leader only once the cluster has settled.
   public var leader: String? {
-    turn.withLock {
+    stateLock.withLock {
       countQuestion()
       return leadingNode?.name
     }
   }
 
-  /// The virtual time since the start. No fault changes this clock.
-  public var elapsed: Duration { turn.withLock { .milliseconds(world.now - World.beginning) } }
+  /// The virtual time that has passed since the cluster was created. No fault changes this clock.
+  public var elapsed: Duration { stateLock.withLock { .milliseconds(world.now - World.beginning) } }
 
-  /// Lets virtual time pass.
+  /// Runs the cluster for `duration` of virtual time.
   public func advance(by duration: Duration) { run(for: duration) }
 
-  /// Kills a process, as `kill -9` does. It loses its memory and keeps its disk. Returns false if it was down.
+  /// Kills a process, as `kill -9` does. The process loses its memory and keeps its disk. Returns false if it was
+  /// already down.
   ///
   /// - Throws: `other` if there is no process with that name.
   @discardableResult
   public func crash(_ name: String) throws(TernError) -> Bool {
-    turn.lock()
-    defer { turn.unlock() }
+    stateLock.lock()
+    defer { stateLock.unlock() }
     let (host, isUp) = try process(name)
     world.crash(host)
     return isUp
   }
 
-  /// Crashes the leader after the next write, which becomes as durable as requested but is not acknowledged.
-  /// Transactions, collections and `leader()` get the result from the next leader. Other calls, and those of the
-  /// crashed instance, throw `outcomeUnknown`.
-  public func crashBeforeNextAcknowledgement() { turn.withLock { crashesNext = true } }
+  /// Arranges for the leader to crash after the next write. That write becomes as durable as requested, but is not
+  /// acknowledged. Transactions, collections and `leader()` get the write's result from the next leader. Other calls,
+  /// and all calls made on the crashed instance, throw `outcomeUnknown`.
+  public func crashBeforeNextAcknowledgement() { stateLock.withLock { crashesNext = true } }
 
   func crashUnacknowledged(_ node: SimulatedNode) {
     crashesNext = false
@@ -53,57 +54,57 @@ extension SimulatedCluster {
   /// - Throws: `other` if there is no node with that name.
   public func fillDisk(_ name: String) throws(TernError) { try setDisk(name, isFull: true) }
 
-  /// Frees space on the disk of a node.
+  /// Frees space on the disk of a node, so that writes succeed again after ``fillDisk(_:)``.
   ///
   /// - Throws: `other` if there is no node with that name.
   public func freeDisk(_ name: String) throws(TernError) { try setDisk(name, isFull: false) }
 
   private func setDisk(_ name: String, isFull: Bool) throws(TernError) {
-    turn.lock()
-    defer { turn.unlock() }
+    stateLock.lock()
+    defer { stateLock.unlock() }
     guard let node = world.nodes.first(where: { $0.name == name }) else { throw unknown(name, among: nodeNames) }
     world.fillDisk(of: node, isFull)
   }
 
-  /// Starts a process again, with the contents of its disk. Returns false if it was running.
+  /// Starts a process that is down, with the contents of its disk. Returns false if it was already running.
   ///
   /// - Throws: `other` if there is no process with that name.
   @discardableResult
   public func restart(_ name: String) throws(TernError) -> Bool {
-    turn.lock()
-    defer { turn.unlock() }
+    stateLock.lock()
+    defer { stateLock.unlock() }
     let (host, isUp) = try process(name)
     world.restart(host)
     return !isUp
   }
 
-  /// Cuts a process off from all others until ``heal()``. The process itself goes on, and so do closures if it is the
-  /// leader.
+  /// Cuts a process off from all other processes until ``heal()``. The process keeps running, and if it is the leader,
+  /// the cluster's closures still run on it.
   ///
   /// - Throws: `other` if there is no process with that name.
   public func isolate(_ name: String) throws(TernError) {
-    turn.lock()
-    defer { turn.unlock() }
+    stateLock.lock()
+    defer { stateLock.unlock() }
     let (host, _) = try process(name)
     cutOff(host)
   }
 
-  /// Delays all further messages to a process by this much, a minute at most.
+  /// Delays all further messages to the named process by `lag`, which is limited to one minute.
   ///
   /// - Throws: `other` if there is no process with that name.
   public func setLag(_ lag: Duration, of name: String) throws(TernError) {
-    turn.lock()
-    defer { turn.unlock() }
+    stateLock.lock()
+    defer { stateLock.unlock() }
     world.lags[try process(name).host] = min(lag.wholeMilliseconds, 60_000)
   }
 
-  /// Sets the time of day of a process forward, or back if `step` is negative, by ten years at most. Keys expire by the
-  /// leader's time of day. Timeouts and ``elapsed`` do not change.
+  /// Moves the wall clock of a process forward by `step`, or back if `step` is negative, by ten years at most. Keys
+  /// expire by the leader's wall clock. Timeouts and ``elapsed`` are not affected.
   ///
   /// - Throws: `other` if there is no process with that name.
   public func moveClock(of name: String, by step: Duration) throws(TernError) {
-    turn.lock()
-    defer { turn.unlock() }
+    stateLock.lock()
+    defer { stateLock.unlock() }
     let length: Int64 = min(step < .zero ? .zero - step : step, .seconds(3650 * 86_400)).wholeMilliseconds
     world.moveWallClock(of: try process(name).host, by: step < .zero ? -length : length)
   }
@@ -114,8 +115,8 @@ extension SimulatedCluster {
   /// - Throws: `other` if there is no process with that name.
   @discardableResult
   public func putToSleep(_ name: String) throws(TernError) -> Bool {
-    turn.lock()
-    defer { turn.unlock() }
+    stateLock.lock()
+    defer { stateLock.unlock() }
     let (host, isUp) = try process(name)
     guard isUp, !world.isAsleep(host) else { return false }
     world.putToSleep(host)
@@ -127,22 +128,23 @@ extension SimulatedCluster {
   /// - Throws: `other` if there is no process with that name.
   @discardableResult
   public func wake(_ name: String) throws(TernError) -> Bool {
-    turn.lock()
-    defer { turn.unlock() }
+    stateLock.lock()
+    defer { stateLock.unlock() }
     let (host, _) = try process(name)
     guard world.isAsleep(host) else { return false }
     world.wake(host)
     return true
   }
 
-  /// Replaces the leader on an operator's request (`SENTINEL FAILOVER … COORDINATED`, or `TERN HANDOVER`), and lets
-  /// time pass until the cluster has settled with a new one. No acknowledged write is lost, whatever the durability.
+  /// Replaces the leader as an operator would (`SENTINEL FAILOVER … COORDINATED`, or `TERN HANDOVER`), and lets virtual
+  /// time pass until the cluster has settled with a new leader. No acknowledged write is lost, whatever the durability.
   ///
-  /// - Returns: whether the leader was replaced in time; false at once if nobody leads, or all sentinels are down.
+  /// - Returns: whether the leader was replaced within `limit`. The call returns false at once if there is no leader,
+  ///   or if all sentinels are down.
   @discardableResult
   public func failover(within limit: Duration = .seconds(60)) -> Bool {
-    turn.lock()
-    defer { turn.unlock() }
+    stateLock.lock()
+    defer { stateLock.unlock() }
     guard !isInClosure, let before = leadingNode?.name else { return false }
     let end = world.now + limit.wholeMilliseconds
     var attempt = 0

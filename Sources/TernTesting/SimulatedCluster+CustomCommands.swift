@@ -7,13 +7,13 @@ internal import TernSimulation
 /// The program's own commands. They run on the leading node like the cluster's closures, and clients reach them over
 /// the simulated network: `cluster.command("SHOP.RELEASE", "report", 7)`.
 extension SimulatedCluster {
-  /// Makes commands known to all nodes, also to those that start later. See `Node.register`.
+  /// Registers custom commands on all nodes, including nodes that start later. See `Node.register`.
   ///
-  /// If the name of a command is invalid or taken, its first call throws.
+  /// If the name of a command is invalid or already in use, the first call of that command throws.
   public func register(_ commands: any CustomCommand.Type...) { add(SimulatedProgram(commands: commands)) }
 
-  /// Runs a command on the leader, as one transaction, without waiting for the quorum, like `Node.run`. `leader().run`
-  /// waits.
+  /// Runs a custom command on the leader, as one transaction. Like `Node.run`, this method does not wait for the
+  /// quorum; use `leader().run` to wait.
   ///
   /// - Throws: errors of the command, and those of ``write(database:fileID:line:_:)``; `unknownCommand` if it is not
   ///   registered.
@@ -48,7 +48,7 @@ extension SimulatedCluster {
   }
 
   func knows(_ type: any CustomCommand.Type, on name: String) -> Bool {
-    turn.withLock { deployments.common.has(type) || deployments.byNode[name]?.has(type) == true }
+    stateLock.withLock { deployments.common.has(type) || deployments.byNode[name]?.has(type) == true }
   }
 
   /// Nil if the node's version of the program has another type for the command's name, or none.
@@ -74,7 +74,7 @@ extension SimulatedCluster {
 }
 
 extension SimulatedCluster: CommandHost {
-  var virtualMilliseconds: Int64 { turn.withLock { world.now } }
+  var virtualMilliseconds: Int64 { stateLock.withLock { world.now } }
 
   package func checkingSlots<Value>(_ command: String, _ body: (KeyTracker?) throws -> Value) throws -> Value {
     try slotRule.run(at: command, warn: { warnings.append($0.message) }, body)
@@ -89,17 +89,20 @@ extension SimulatedCluster: CommandHost {
 }
 
 extension SimulatedLeader {
-  /// Runs a command of the program. See `Leader.run`.
+  /// Runs a custom command on the leader, as one transaction, and returns its output. See `Leader.run`.
   ///
-  /// - Throws: as ``run(_:)``; an error of the command is a `TernError` with its text.
+  /// - Throws: a `TernError` with the text of any error that the command throws; `unknownCommand` if the command is not
+  ///   registered; `unavailable`, `outcomeUnknown`, `refused`, `noSuchDatabase`, `reentrant`.
   @discardableResult
   public func run<Command: CustomCommand>(_ command: Command) throws -> Command.Output {
     try perform(command, once: nil)
   }
 
-  /// Runs a command of the program at most once. See `Leader.run(_:once:rememberedFor:)`.
+  /// Runs a custom command on the leader at most once for `id`. Within `lifetime`, a repeated call with the same id
+  /// returns the output of the first run. See `Leader.run(_:once:rememberedFor:)`.
   ///
-  /// - Throws: as above.
+  /// - Throws: a `TernError` with the text of any error that the command throws; `unknownCommand` if the command is not
+  ///   registered; `unavailable`, `outcomeUnknown`, `refused`, `noSuchDatabase`, `reentrant`.
   @discardableResult
   public func run<Command: CustomCommand>(
     _ command: Command, once id: some KeyspaceBytes, rememberedFor lifetime: Duration

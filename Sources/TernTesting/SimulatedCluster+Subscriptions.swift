@@ -31,19 +31,20 @@ final class SimulatedSubscription {
   }
 }
 
-/// `subscribe` of `KeyspaceTransacting` listens on the leader, so a message is there when its `publish` returns. When
-/// the leader changes, the subscription moves and reports `missed`. Waiting for a message lets no virtual time pass.
+/// The cluster's own `subscribe` (from `KeyspaceTransacting`) listens on the leader, so a message has arrived by the
+/// time its `publish` returns. When the leader changes, the subscription moves to the new leader and reports `missed`.
+/// Waiting for a message lets no virtual time pass.
 extension SimulatedCluster {
-  /// Subscribes in the process of one node, like a program that embeds it. Messages arrive while virtual time passes.
-  /// The subscription lasts through failovers, and ends with the process.
+  /// Subscribes to a channel in the process of the named node, like a program that embeds that node. Messages arrive
+  /// while virtual time passes. The subscription survives failovers, and ends when the node's process ends.
   ///
-  /// - Throws: as `subscribe(to:buffer:)`; `notRunning` if the node is down, `other` if there is no node with that
-  ///   name, `reentrant`.
+  /// - Throws: the errors of `subscribe(to:buffer:)`; `notRunning` if the node is down; `other` if there is no node
+  ///   with that name; `reentrant` inside a closure of the cluster.
   public func subscribe<Value: Decodable>(
     to channel: MessageChannel<Value>, on name: String, buffer: MessageBuffer = MessageBuffer()
   ) throws -> MessageSubscription<Value> {
-    turn.lock()
-    defer { turn.unlock() }
+    stateLock.lock()
+    defer { stateLock.unlock() }
     if isInClosure { throw Self.reentrant }
     guard let node: SimulatedNode = world.nodes.first(where: { $0.name == name }) else {
       throw unknown(name, among: nodeNames)
@@ -68,7 +69,7 @@ extension SimulatedCluster {
 
 extension SimulatedLeader: MessageSource {
   package func subscriber(for inbox: MessageInbox) throws -> Subscriber {
-    try cluster.turn.withLock {
+    try cluster.stateLock.withLock {
       if let sender {
         let node: SimulatedNode = try cluster.running(sender)
         if let core: NodeCore = node.core { return cluster.subscriber(for: inbox, in: core, home: node) }

@@ -4,9 +4,9 @@ internal import TernEngine
 internal import TernNode
 internal import TernSimulation
 
-/// Data nodes and sentinels in one process, in virtual time. They run the same state machines as real ones, on a
-/// simulated network and simulated disks, with faults on demand. A simulated minute takes a few seconds at most, and a
-/// seed replays a run exactly.
+/// A cluster of data nodes and sentinels that runs in one process, in virtual time. They run the same state machines as
+/// real nodes and sentinels, on a simulated network and simulated disks, with faults on demand. A simulated minute
+/// takes a few seconds at most, and a seed replays a run exactly.
 ///
 /// ```swift
 /// let cluster = SimulatedCluster(seed: 1, clients: 0, durability: .quorum, storage: .always)
@@ -17,9 +17,10 @@ internal import TernSimulation
 /// #expect(visits == 2)
 /// ```
 ///
-/// Every command is a method, as on a node, and so are ``read(database:fileID:line:_:)`` and
-/// ``write(database:fileID:line:_:)``. The article Testing of the module Tern shows how to test your own code with it.
-/// The built-in workloads check what they were told:
+/// As on a node, every command is a method, and ``read(database:fileID:line:_:)`` and
+/// ``write(database:fileID:line:_:)`` run closures. The article Testing of the module Tern shows how to test your own
+/// code with a simulated cluster. The built-in workloads record the replies that they receive, so that you can verify
+/// them:
 ///
 /// ```swift
 /// cluster.startWorkload(clients: 3)
@@ -28,38 +29,39 @@ internal import TernSimulation
 /// #expect(cluster.verify().isEmpty, "\(cluster.transcript.suffix(50))")
 /// ```
 ///
-/// Several tasks may use it; their calls run one after the other. A seed replays a run only if the calls come in the
-/// same order.
+/// Several tasks may use the cluster; their calls run one after the other. A seed replays a run only if the calls come
+/// in the same order.
 ///
 /// The cluster's own subscriptions listen on the leader, and report `.missed` whenever the leader changes. Waiting for
-/// a message lets virtual time pass only if the subscription is that of a `keyspace`.
+/// a message lets virtual time pass only if you subscribed through a `keyspace`.
 public final class SimulatedCluster: @unchecked Sendable {
   /// Guards everything else. Recursive, as a test may crash a process inside a closure.
-  let turn = NSRecursiveLock()
+  let stateLock = NSRecursiveLock()
   let world: World
   let commands: CommandTable
   private let durability: Durability
-  /// How long a command or a closure may take, in virtual time, including the wait for a primary.
+  /// How long a command or a closure may take, in virtual time, including the wait for a primary; 15 seconds by
+  /// default.
   public var commandLimit: Duration {
-    get { turn.withLock { limit } }
-    set { turn.withLock { limit = newValue } }
+    get { stateLock.withLock { limit } }
+    set { stateLock.withLock { limit = newValue } }
   }
   private var limit: Duration = .seconds(15)
   /// Converts values of the test's own types to bytes, as `Node.Configuration.coder` does.
   public var coder: any ValueCoder {
-    get { turn.withLock { valueCoder } }
-    set { turn.withLock { valueCoder = newValue } }
+    get { stateLock.withLock { valueCoder } }
+    set { stateLock.withLock { valueCoder = newValue } }
   }
   private var valueCoder: any ValueCoder = JSONValueCoder()
-  /// Whether a closure or a command of the program may use keys of several slots, as `Node.Configuration.slotCheck`
-  /// says for a node.
+  /// Whether to check that each closure and custom command uses the keys of only one hash slot, as
+  /// `Node.Configuration.slotCheck` does for a node. The check is off by default.
   public var slotCheck: SlotCheck {
-    get { turn.withLock { slotRule } }
-    set { turn.withLock { slotRule = newValue } }
+    get { stateLock.withLock { slotRule } }
+    set { stateLock.withLock { slotRule = newValue } }
   }
   var slotRule = SlotCheck.off
-  /// The findings of ``slotCheck`` with `.warn`.
-  public var slotWarnings: [String] { turn.withLock { warnings } }
+  /// The warnings that have been collected while ``slotCheck`` was `.warn`.
+  public var slotWarnings: [String] { stateLock.withLock { warnings } }
   var warnings: [String] = []
   /// What the program has registered on each node.
   var deployments: Deployments = Deployments()
@@ -74,31 +76,33 @@ public final class SimulatedCluster: @unchecked Sendable {
   var isInClosure = false
   var subscriptions: [SimulatedSubscription] = []
 
-  /// The meaning of an acknowledgement: `tern-durability`.
+  /// What the acknowledgement of a write guarantees. It corresponds to the setting `tern-durability`.
   public enum Durability: Sendable {
-    /// As in Redis, a failover can lose acknowledged writes.
+    /// Replication is asynchronous, as in Redis, so a failover can lose acknowledged writes.
     case async
     /// A majority of the nodes holds every acknowledged write, and no failover undoes it.
     case quorum
   }
 
-  /// The data on a node's disk.
+  /// How the simulated nodes persist their data on disk.
   public enum Storage: Sendable {
-    /// RDB files, one each second: a crash loses everything after the last one.
+    /// Each node saves an RDB file once a second. A crash loses all writes after the latest file.
     case snapshots
-    /// The append-only file, synced once a second.
+    /// Each node writes an append-only file, and syncs it once a second.
     case everySecond
-    /// The append-only file, synced before anything is acknowledged.
+    /// Each node writes an append-only file, and syncs it before it acknowledges a write.
     case always
   }
 
-  /// Starts `nodes` data nodes, `sentinels`, and `clients` that each increment a counter of their own. With `.async`
-  /// the first node is the primary, and the others follow it. With `.quorum` the sentinels elect one.
+  /// Starts a cluster with the given numbers of data nodes, sentinels and clients. Each client keeps incrementing a
+  /// counter of its own. With the durability `.async`, the first node is the primary, and the other nodes follow it.
+  /// With `.quorum`, the sentinels elect the primary.
   ///
   /// - Parameters:
-  ///   - seed: decides everything random. The same seed and the same calls give the same run, to the byte.
-  ///   - downAfter: the silence after which a sentinel considers a node down (`down-after-milliseconds`).
-  ///   - storage: with `.async`, nodes always save snapshots.
+  ///   - seed: determines all random choices. The same seed and the same calls give the same run, to the byte.
+  ///   - downAfter: how long a node must be silent before a sentinel considers it down (`down-after-milliseconds`).
+  ///   - storage: how the nodes persist their data. With the durability `.async`, this is ignored, and nodes always
+  ///     save snapshots.
   public convenience init(
     seed: UInt64, nodes: Int = 3, sentinels: Int = 3, clients: Int = 1, downAfter: Duration = .seconds(1),
     durability: Durability = .async,
@@ -110,7 +114,15 @@ public final class SimulatedCluster: @unchecked Sendable {
       modules: [])
   }
 
-  /// The same, with nodes that have `modules`, as in `Node.Configuration.modules`.
+  /// Starts a cluster whose data nodes load `modules`, as with `Node.Configuration.modules`. Each client keeps
+  /// incrementing a counter of its own. With the durability `.async`, the first node is the primary; with `.quorum`,
+  /// the sentinels elect the primary.
+  ///
+  /// - Parameters:
+  ///   - seed: determines all random choices. The same seed and the same calls give the same run, to the byte.
+  ///   - downAfter: how long a node must be silent before a sentinel considers it down (`down-after-milliseconds`).
+  ///   - storage: how the nodes persist their data. With the durability `.async`, this is ignored, and nodes always
+  ///     save snapshots.
   public init(
     seed: UInt64, nodes: Int = 3, sentinels: Int = 3, clients: Int = 1, downAfter: Duration = .seconds(1),
     durability: Durability = .async,
@@ -141,10 +153,11 @@ public final class SimulatedCluster: @unchecked Sendable {
   /// settled. Use them through ``instances``. They append to a file with `appendfsync always`, and up to five of them
   /// vote.
   ///
-  /// Messages reach `node-1` 20 ms late and `node-2` 40 ms late, and so on in turns, so that a local read there misses
-  /// the latest writes. ``setLag(_:of:)`` changes that.
+  /// Messages reach `node-0` without extra delay, `node-1` 20 ms late and `node-2` 40 ms late, and this pattern repeats
+  /// for further nodes. A local read on a delayed node therefore misses the latest writes. ``setLag(_:of:)`` changes
+  /// the delays.
   ///
-  /// - Parameter seed: decides everything random.
+  /// - Parameter seed: determines all random choices.
   public init(seed: UInt64, instances: Int, modules: [NodeModule] = []) {
     commands = CommandTable(NodeModules(of: modules).nodeCommands)
     world = World(seed: seed)
@@ -167,11 +180,14 @@ public final class SimulatedCluster: @unchecked Sendable {
 
   deinit { for subscription in subscriptions { subscription.inbox.end(keepsReady: true) } }
 
-  /// Lets virtual time pass; with `untilSettled` only until the cluster is settled, and returns whether it is.
+  /// Runs the cluster for `duration` of virtual time. With `untilSettled`, the call returns as soon as the cluster has
+  /// settled.
+  ///
+  /// - Returns: whether the cluster is settled at the end.
   @discardableResult
   public func run(for duration: Duration, untilSettled: Bool = false) -> Bool {
-    turn.lock()
-    defer { turn.unlock() }
+    stateLock.lock()
+    defer { stateLock.unlock() }
     // No time passes within a transaction.
     guard !isInClosure else { return isSettled }
     if untilSettled { return world.run(for: duration.wholeMilliseconds) { $0.settledPrimary != nil } }
@@ -179,75 +195,78 @@ public final class SimulatedCluster: @unchecked Sendable {
     return isSettled
   }
 
-  /// Whether there is one primary, all other running nodes are connected to it, and every sentinel knows them.
+  /// Whether the cluster has settled: there is one primary, all other running nodes are connected to it, and every
+  /// sentinel knows these nodes.
   public var isSettled: Bool {
-    turn.withLock {
+    stateLock.withLock {
       countQuestion()
       return world.settledPrimary != nil
     }
   }
 
-  /// The name of the settled primary, `node-0` and so on; nil while there is none.
+  /// The name of the primary, such as `node-0`, if the cluster has settled; otherwise `nil`.
   public var primary: String? {
-    turn.withLock {
+    stateLock.withLock {
       countQuestion()
       return world.settledPrimary?.name
     }
   }
 
-  /// Differences between the nodes, as text: roles, offsets, contents. Empty if there are none. Stop the clients first
-  /// and let a moment pass, as data in transit count as differences. O(keys).
-  public var disagreements: [String] { turn.withLock { world.divergences() } }
+  /// Descriptions of the differences between the nodes in roles, offsets and contents; empty if the nodes agree. Stop
+  /// the clients and let a moment pass first, because data in transit count as differences. This takes time in
+  /// proportion to the number of keys.
+  public var disagreements: [String] { stateLock.withLock { world.divergences() } }
 
   /// The number of writes that were acknowledged to clients.
   public var acknowledgedWrites: Int {
-    turn.withLock { world.clients.reduce(0) { $0 + $1.acknowledgements } + world.history.acknowledgedWrites }
+    stateLock.withLock { world.clients.reduce(0) { $0 + $1.acknowledgements } + world.history.acknowledgedWrites }
   }
 
   /// The number of the workload's operations that were not answered, or whose reply said that the outcome is unknown.
-  public var unknownOutcomes: Int { turn.withLock { world.history.unknownOutcomes } }
+  public var unknownOutcomes: Int { stateLock.withLock { world.history.unknownOutcomes } }
 
-  /// Stops all clients.
+  /// Stops all simulated clients, including the clients of workloads.
   public func stopClients() {
-    turn.lock()
-    defer { turn.unlock() }
+    stateLock.lock()
+    defer { stateLock.unlock() }
     for client in world.clients { client.isStopped = true }
     for client in world.workloadClients { client.isStopped = true }
   }
 
-  /// A log of events, with virtual milliseconds in front; at most 20 000 lines.
-  public var transcript: [String] { turn.withLock { world.transcript } }
+  /// The log of simulated events, with at most 20 000 lines. Each line begins with the virtual time in milliseconds.
+  public var transcript: [String] { stateLock.withLock { world.transcript } }
 
-  /// The first thousand faults, injected at random or by the test, with virtual milliseconds in front. ``verify()``
-  /// lists them after the violations.
-  public var faultLog: [String] { turn.withLock { world.faultLog } }
+  /// The first thousand faults that were injected, at random or by the test. Each line begins with the virtual time in
+  /// milliseconds. ``verify()`` lists these faults after the violations.
+  public var faultLog: [String] { stateLock.withLock { world.faultLog } }
 
   // MARK: workloads
 
-  /// Adds clients that ask the sentinels for the primary, or take any instance if there are none, run `workload` there,
-  /// and record the replies for ``verify()``. They begin at once. May be called again, with another workload.
+  /// Adds clients that run `workload`, and record the replies for ``verify()``. The clients ask the sentinels for the
+  /// primary, or connect to any instance if there are no sentinels. They begin at once. You may call this method again
+  /// with another workload.
   public func startWorkload(clients: Int, _ workload: Workload = Workload()) {
-    turn.lock()
-    defer { turn.unlock() }
+    stateLock.lock()
+    defer { stateLock.unlock() }
     var settings: TernSimulation.Workload = workload.inWorld
     if durability == .quorum, world.sentinels.isEmpty { settings.usesAnyMember = true }
     world.startWorkload(clients: max(0, clients), settings)
   }
 
-  /// Ends all faults, stops the clients, waits until the cluster has settled, reads every key, and returns violations
-  /// of the promises. An empty result means that there are none.
+  /// Ends all faults, stops the clients, waits until the cluster has settled, reads every key, and returns the
+  /// violations of Tern's guarantees. An empty result means that none were found.
   ///
-  /// Always checked: the cluster settles, all nodes become equal, and nodes at the same offset of the same log hold the
-  /// same data. With ``Durability/quorum`` also: the history of every key is linearizable (no stale read, no torn
-  /// transaction), no acknowledged write is lost, each epoch had one leader, and no leader undid what another had
-  /// committed. If more nodes lost acknowledged data than the quorum survives, writes may be lost, and that is not a
-  /// violation.
+  /// The method always checks that the cluster settles, that all nodes end up with equal data, and that nodes at the
+  /// same offset of the same log hold the same data. With ``Durability/quorum``, it also checks that the history of
+  /// every key is linearizable (no stale read, no torn transaction), that no acknowledged write is lost, that each
+  /// epoch had one leader, and that no leader undid what another leader had committed. If more nodes lost acknowledged
+  /// data than the quorum tolerates, lost writes do not count as a violation.
   ///
-  /// Takes time in proportion to the operations. The search behind linearizability is exponential at worst, and then
-  /// gives up and reports that.
+  /// The check takes time in proportion to the number of operations. The search for a linearization is exponential in
+  /// the worst case; it then gives up, and reports that it has done so.
   public func verify() -> [String] {
-    turn.lock()
-    defer { turn.unlock() }
+    stateLock.lock()
+    defer { stateLock.unlock() }
     let faults = world.faultLog
     let found = violations()
     return found.isEmpty ? [] : found + ["seed \(world.seed), \(faults.count) faults:"] + faults.map { "  " + $0 }
@@ -274,60 +293,63 @@ public final class SimulatedCluster: @unchecked Sendable {
 
   // MARK: faults
 
-  /// Injects random faults during the next `duration` of virtual time: let it pass with ``run(for:untilSettled:)``.
+  /// Schedules random faults for the next `duration` of virtual time. Call ``run(for:untilSettled:)`` to let that time
+  /// pass.
   public func sufferFaults(_ faults: Faults, for duration: Duration) {
-    turn.lock()
-    defer { turn.unlock() }
+    stateLock.lock()
+    defer { stateLock.unlock() }
     world.faults = faults.inWorld
     world.sufferFaults(among: world.hosts, for: duration.wholeMilliseconds)
   }
 
   /// Heals the network, and resumes and restarts all processes.
-  public func endFaults() { turn.withLock { world.endFaults() } }
+  public func endFaults() { stateLock.withLock { world.endFaults() } }
 
-  /// How often each kind of fault was injected.
+  /// The number of injected faults of each kind, by the kind's name.
   public var injectedFaults: [String: Int] {
-    turn.withLock { Dictionary(world.injected.map { ($0.key.rawValue, $0.value) }, uniquingKeysWith: { $0 + $1 }) }
+    stateLock.withLock { Dictionary(world.injected.map { ($0.key.rawValue, $0.value) }, uniquingKeysWith: { $0 + $1 }) }
   }
 
-  /// Kills the settled primary, as `kill -9` does. Returns false if there is none.
+  /// Kills the primary, as `kill -9` does. Returns false, and does nothing, if the cluster has no settled primary.
   @discardableResult
   public func crashPrimary() -> Bool {
-    turn.lock()
-    defer { turn.unlock() }
+    stateLock.lock()
+    defer { stateLock.unlock() }
     guard let primary = world.settledPrimary else { return false }
     world.crash(primary.host)
     return true
   }
 
-  /// Cuts the settled primary off from all others until ``heal()``. Returns false if there is none.
+  /// Cuts the primary off from all other processes until ``heal()``. Returns false, and does nothing, if the cluster
+  /// has no settled primary.
   @discardableResult
   public func isolatePrimary() -> Bool {
-    turn.lock()
-    defer { turn.unlock() }
+    stateLock.lock()
+    defer { stateLock.unlock() }
     guard let primary = world.settledPrimary else { return false }
     cutOff(primary.host)
     return true
   }
 
-  /// Suspends the settled primary, as SIGSTOP does, until ``wakeAll()``. Returns false if there is none.
+  /// Suspends the primary, as SIGSTOP does, until ``wakeAll()``. Returns false, and does nothing, if the cluster has no
+  /// settled primary.
   @discardableResult
   public func putPrimaryToSleep() -> Bool {
-    turn.lock()
-    defer { turn.unlock() }
+    stateLock.lock()
+    defer { stateLock.unlock() }
     guard let primary = world.settledPrimary else { return false }
     world.putToSleep(primary.host)
     return true
   }
 
   /// Resumes all suspended processes.
-  public func wakeAll() { turn.withLock { world.wakeAll() } }
+  public func wakeAll() { stateLock.withLock { world.wakeAll() } }
 
   /// Ends all network faults.
-  public func heal() { turn.withLock { world.heal() } }
+  public func heal() { stateLock.withLock { world.heal() } }
 
   /// Starts all processes that are down, with the contents of their disks.
-  public func restartAll() { turn.withLock { for host in world.hosts { world.restart(host) } } }
+  public func restartAll() { stateLock.withLock { for host in world.hosts { world.restart(host) } } }
 }
 
 extension SimulatedCluster.Storage {

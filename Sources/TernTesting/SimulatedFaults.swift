@@ -1,70 +1,79 @@
 internal import TernSimulation
 
 extension SimulatedCluster {
-  /// The faults to inject, and how often. Periods are averages, and nil means never. Lengths are chosen uniformly from
-  /// their ranges.
+  /// The faults to inject, and how often. Each period is the average time between two faults of its kind, and `nil`
+  /// disables that kind. Each share is a fraction from 0 to 1. Durations are chosen uniformly from their ranges.
   public struct Faults: Sendable {
-    /// The time between crashes of any process (`kill -9`). It is started again after `restartDelay`.
+    /// The average time between crashes (`kill -9`) of a random process; `nil` for none. The process restarts after
+    /// `restartDelay`.
     public var crashPeriod: Duration?
-    /// How long a process stays away after a crash or a shutdown.
+    /// How long a process stays down after a crash or a shutdown.
     public var restartDelay: ClosedRange<Duration> = .milliseconds(200)...(.milliseconds(3_000))
-    /// The share of crashes in which the machine loses power: data that were not synced are lost, or parts of them.
+    /// The fraction of crashes in which the machine also loses power, so that some or all of its unsynced data are
+    /// lost.
     public var powerLossShare = 0.5
-    /// The share of nodes' crashes after which the disk is empty.
+    /// The fraction of node crashes after which the node's disk is empty.
     public var wipeShare = 0.0
-    /// The share of nodes' power losses after which unsynced bytes may have become zeros or garbage, in blocks of 512
-    /// bytes. A member of a quorum repairs itself. Another node that refuses to start with them gets an empty disk
-    /// after another `restartDelay`.
+    /// The fraction of a node's power losses after which unsynced bytes may have become zeros or garbage, in blocks of
+    /// 512 bytes. A member of a quorum repairs itself. Any other node that refuses to start with the damaged files gets
+    /// an empty disk after another `restartDelay`.
     public var garbageShare = 0.0
-    /// The share of nodes' crashes without a power loss after which one file is damaged, cut or missing, or the log is
-    /// another member's. The node reacts as with `garbageShare`.
+    /// The fraction of node crashes without a power loss after which one file is damaged, truncated or missing, or the
+    /// log is replaced by another member's log. A member of a quorum repairs itself. Any other node that refuses to
+    /// start gets an empty disk.
     public var rotShare = 0.0
-    /// The time between periods, of 50 ms to 2 s, in which every other write and sync of one node's disk fails.
+    /// The average time between episodes in which every other write and sync on one node's disk fails; `nil` for none.
+    /// An episode lasts from 50 ms to 2 s.
     public var failingDiskPeriod: Duration?
-    /// The time between power failures of all nodes at once. Only nodes with ``SimulatedCluster/Storage/always`` keep
-    /// all their data then.
+    /// The average time between power failures that hit all nodes at once; `nil` for none. Only nodes with
+    /// ``SimulatedCluster/Storage/always`` keep all their data through such a failure.
     public var blackoutPeriod: Duration?
-    /// The time between orderly shutdowns of a node (SIGTERM). It is started again.
+    /// The average time between orderly shutdowns (SIGTERM) of a node; `nil` for none. The node restarts after
+    /// `restartDelay`.
     public var shutdownPeriod: Duration?
-    /// The time between partitions of the network, each with up to half of the hosts on one side.
+    /// The average time between network partitions; `nil` for none. Each partition cuts off up to half of the hosts.
     public var partitionPeriod: Duration?
-    /// How long a partition lasts.
+    /// How long a network partition lasts.
     public var healDelay: ClosedRange<Duration> = .milliseconds(500)...(.milliseconds(4_000))
-    /// The share of partitions that cut one direction only.
+    /// The fraction of network partitions that block traffic in only one direction.
     public var oneWayShare = 0.3
-    /// The time between resets of a connection.
+    /// The average time between connection resets; `nil` for none.
     public var resetPeriod: Duration?
-    /// The time between connections that break at one end first. Data sent on them arrive up to 800 ms later, when they
-    /// may have been sent again on another connection. Sentinels' orders then certainly arrive twice.
+    /// The average time between connection resets that one end notices first; `nil` for none. Data sent on such a
+    /// connection arrive up to 800 ms later, by which time they may have been sent again on another connection. The
+    /// sentinels' commands then always arrive twice.
     public var halfResetPeriod: Duration?
-    /// The share of a workload's operations that the client sends again after the connection broke before the reply.
+    /// The fraction of a workload's operations that the client sends again if the connection breaks before the reply.
     public var resendShare = 0.0
-    /// The time between suspensions of a process, as by SIGSTOP.
+    /// The average time between suspensions of a process, as by SIGSTOP; `nil` for none.
     public var sleepPeriod: Duration?
-    /// How long a suspension lasts.
+    /// How long a suspended process stays suspended.
     public var sleepLength: ClosedRange<Duration> = .milliseconds(200)...(.milliseconds(3_000))
-    /// The time between periods in which one direction between two hosts is slow (up to 600 ms).
+    /// The average time between episodes in which messages in one direction between two hosts take up to 600 ms; `nil`
+    /// for none.
     public var slowLinkPeriod: Duration?
-    /// The time between periods in which one node's disk is slow (up to 1.5 s for each write).
+    /// The average time between episodes in which each write to one node's disk takes up to 1.5 s; `nil` for none.
     public var slowDiskPeriod: Duration?
-    /// How much faster or slower a host's clock may run: 0.04 is 4 %. Leases allow for a tenth between two clocks.
+    /// The fraction by which a host's clock may run fast or slow: 0.04 means 4 %. Leases tolerate a difference of 10 %
+    /// between the rates of two clocks.
     public var clockDriftMax = 0.0
-    /// The time between jumps of a host's wall clock, by up to ``clockJumpMax`` either way.
+    /// The average time between jumps of a host's wall clock; `nil` for none. The clock jumps forward or back by up to
+    /// ``clockJumpMax``.
     public var clockJumpPeriod: Duration?
-    /// The longest jump of a wall clock, 30 days at most.
+    /// The largest jump of a wall clock; 30 seconds by default, and 30 days at most.
     public var clockJumpMax: Duration = .seconds(30)
-    /// The time between failovers that an operator requests.
+    /// The average time between failovers that an operator requests; `nil` for none.
     public var failoverPeriod: Duration?
-    /// The time that a message takes.
+    /// How long a message takes to cross the network.
     public var latency: ClosedRange<Duration> = .zero...(.milliseconds(3))
-    /// With ``SimulatedCluster/Durability/quorum``: never lets more nodes lose acknowledged data at one time than the
-    /// protocol survives (one of three). Further crashes are not injected.
+    /// Whether to skip any crash after which more nodes would have lost acknowledged data at the same time than the
+    /// protocol tolerates (one node of three). This applies only with ``SimulatedCluster/Durability/quorum``.
     public var sparesQuorum = true
 
-    /// Creates a set without faults, apart from the network's latency.
+    /// Creates a configuration that injects no faults, apart from the network's latency.
     public init() {}
 
-    /// All faults that a quorum survives, each every few seconds.
+    /// A mix of the faults that a quorum survives, with each kind occurring every few seconds.
     public static var mixed: Faults {
       var faults = Faults()
       faults.garbageShare = 0.2
@@ -119,36 +128,37 @@ extension SimulatedCluster {
     }
   }
 
-  /// The operations of clients. Every value is written only once, so that a read identifies the write.
+  /// The operations that simulated clients send. Every value is written only once, so the result of a read identifies
+  /// the write that it saw.
   public struct Workload: Sendable {
-    /// The kinds of operations.
+    /// A kind of operation that the clients of a workload send.
     public enum Kind: Sendable, CaseIterable {
-      /// GET and SET.
+      /// Reads and writes of a string, with GET and SET.
       case register
-      /// SET … GET: a write whose reply contains the previous value.
+      /// Writes whose reply contains the previous value, with SET … GET.
       case exchange
-      /// INCR.
+      /// Increments of a counter, with INCR.
       case counter
-      /// SADD, SREM and SMEMBERS.
+      /// Operations on a set, with SADD, SREM and SMEMBERS.
       case set
-      /// RPUSH, LPOP and LRANGE.
+      /// Operations on a list, with RPUSH, LPOP and LRANGE.
       case list
-      /// MULTI, an increment of each of two keys, EXEC.
+      /// Transactions that increment two keys between MULTI and EXEC.
       case transaction
     }
 
-    /// The kinds to use, each equally often.
+    /// The kinds of operations that the clients send, each equally often; by default all kinds.
     public var kinds = Kind.allCases
-    /// The number of keys of each kind at one time: fewer mean more contention.
+    /// The number of keys in use at one time for each kind of operation. Fewer keys mean more contention.
     public var keysPerKind = 2
-    /// The share of operations that only read.
+    /// The fraction of operations that only read, from 0 to 1.
     public var readShare = 0.4
     /// The average time between two operations of a client.
     public var pause: Duration = .milliseconds(20)
-    /// The time after which a client gives up an operation, and calls its outcome unknown.
+    /// The time after which a client stops waiting for a reply, and records the operation's outcome as unknown.
     public var timeout: Duration = .milliseconds(1_500)
 
-    /// Creates a workload of all kinds, with two keys of each.
+    /// Creates a workload with all kinds of operations, and two keys for each kind.
     public init() {}
 
     var inWorld: TernSimulation.Workload {

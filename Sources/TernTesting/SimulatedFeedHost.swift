@@ -11,7 +11,7 @@ final class SimulatedFeedHost: FeedHost, @unchecked Sendable {
   private let core: NodeCore
   let readContext: ReadContext
 
-  /// The caller has the cluster's turn.
+  /// The caller holds the cluster's lock.
   init(node: SimulatedNode, in cluster: SimulatedCluster) throws {
     guard let core: NodeCore = node.core else { throw TernError(.notRunning, "\(node.name) is down") }
     self.cluster = cluster
@@ -21,25 +21,25 @@ final class SimulatedFeedHost: FeedHost, @unchecked Sendable {
   }
 
   var coder: any ValueCoder { cluster.coder }
-  var isServing: Bool { cluster.turn.withLock { node.core === core } }
+  var isServing: Bool { cluster.stateLock.withLock { node.core === core } }
 
-  func release(_ snapshot: TernEngine.Snapshot) { cluster.turn.withLock { core.engine.release(snapshot) } }
-  func close(feed: Int) { cluster.turn.withLock { core.closeFeed(feed) } }
+  func release(_ snapshot: TernEngine.Snapshot) { cluster.stateLock.withLock { core.engine.release(snapshot) } }
+  func close(feed: Int) { cluster.stateLock.withLock { core.closeFeed(feed) } }
 
-  func noteFeedFromLogEnd() { cluster.turn.withLock { cluster.commitState(of: node)?.openOutcomes.add() } }
+  func noteFeedFromLogEnd() { cluster.stateLock.withLock { cluster.commitState(of: node)?.openOutcomes.add() } }
 
   func checkCaller() throws(TernError) {
-    if cluster.turn.withLock({ cluster.isInClosure }) { throw SimulatedCluster.reentrant }
+    if cluster.stateLock.withLock({ cluster.isInClosure }) { throw SimulatedCluster.reentrant }
   }
 
   func opening<Value>(_ body: (NodeCore) throws(TernError) -> Value) throws(TernError) -> Value {
-    cluster.turn.lock()
-    defer { cluster.turn.unlock() }
+    cluster.stateLock.lock()
+    defer { cluster.stateLock.unlock() }
     return try body(core)
   }
 
   nonisolated(nonsending) func withCore<Value>(_ body: (NodeCore) -> Value) async throws -> Value {
-    cluster.turn.withLock { body(core) }
+    cluster.stateLock.withLock { body(core) }
   }
 
   func waitForMore(feed: Int, round: Int) async throws {
@@ -48,7 +48,7 @@ final class SimulatedFeedHost: FeedHost, @unchecked Sendable {
   }
 
   func awaitFeed(from start: LogPosition) async throws -> Int? {
-    try cluster.turn.withLock {
+    try cluster.stateLock.withLock {
       var feed: Int?
       _ = cluster.world.run(for: cluster.commandLimit.wholeMilliseconds) { _ in
         if feed == nil, node.core === core { feed = core.openFeed(from: start, now: core.now)?.id }
@@ -66,7 +66,7 @@ final class SimulatedFeedHost: FeedHost, @unchecked Sendable {
 extension SimulatedLeader {
   package var feedHost: any FeedHost {
     get throws {
-      try cluster.turn.withLock {
+      try cluster.stateLock.withLock {
         guard let node: SimulatedNode = try instance.map(cluster.running) ?? cluster.leadingNode else {
           throw TernError(.unavailable, "there is no leader")
         }

@@ -5,6 +5,6 @@ internal import TernSimulation
 
 extension SimulatedInstance: ClusterInstance {
   package var expendability: Expendability {
-    cluster.turn.withLock { (try? cluster.running(name))?.core.map { Expendability(of: $0) } ?? .needed }
+    cluster.stateLock.withLock { (try? cluster.running(name))?.core.map { Expendability(of: $0) } ?? .needed }
   }
 }

@@ -30,7 +30,7 @@ extension SimulatedInstance {
 
   /// Asks its reads for a snapshot. Returns nil while it is down or suspended.
   func snapshot(_ find: (SimulatedReads) -> RecordSnapshot?) -> RecordSnapshot? {
-    cluster.turn.withLock { (try? SimulatedReads.of(try cluster.running(name), in: cluster)).flatMap(find) }
+    cluster.stateLock.withLock { (try? SimulatedReads.of(try cluster.running(name), in: cluster)).flatMap(find) }
   }
 
   /// One attempt to read on the leader.

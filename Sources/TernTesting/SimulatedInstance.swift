@@ -4,31 +4,33 @@ internal import TernEngine
 internal import TernNode
 internal import TernSimulation
 
-/// One instance of your program in a ``SimulatedCluster``. It stands where the program has its `Node`, and behaves like
-/// one: it reads its own data, which may be behind, and while it follows, it only writes through `transaction`,
-/// collections and `leader()`.
+/// One instance of your program in a ``SimulatedCluster``. It replaces the program's `Node`, and behaves like a node:
+/// it reads its own data, which may lag behind the leader, and while it is a follower, it can write only through
+/// `transaction`, collections and `leader()`.
 ///
-/// Give your code its `keyspace`, which has the same type as that of a node.
+/// Pass the instance's `keyspace` to the code under test. It has the same type as a node's keyspace.
 ///
 /// The handle stays valid when the instance restarts. While the instance is down or suspended, its calls throw
 /// `notRunning`.
 public struct SimulatedInstance: KeyspaceTransacting {
   let cluster: SimulatedCluster
-  /// For the cluster's faults: `node-0`.
+  /// The name of the instance's node, such as `node-0`. Pass it to the cluster's methods that inject faults.
   public let name: String
 
-  /// The cluster's.
+  /// The coder that converts values of your own types to bytes and back. It is the cluster's
+  /// ``SimulatedCluster/coder``.
   public var coder: any ValueCoder { cluster.coder }
 
-  /// Whether it takes itself for the leader at the moment.
-  public var isLeader: Bool { cluster.turn.withLock { (try? cluster.running(name))?.core?.leaderPlace == .here } }
+  /// Whether this instance currently considers itself the leader.
+  public var isLeader: Bool { cluster.stateLock.withLock { (try? cluster.running(name))?.core?.leaderPlace == .here } }
 
-  /// The doctor's diagnosis and the readiness of this instance. See `Node.health`.
+  /// The health report of this instance: the problems that it has diagnosed, and whether it is ready. See
+  /// `Node.health`.
   ///
-  /// - Throws: `notRunning`.
+  /// - Throws: `notRunning` if the instance is down or suspended.
   public var health: Node.Health {
     get throws {
-      try cluster.turn.withLock {
+      try cluster.stateLock.withLock {
         guard let core: NodeCore = try cluster.running(name).core else {
           throw TernError(.notRunning, "\(name) is down")
         }
@@ -37,16 +39,17 @@ public struct SimulatedInstance: KeyspaceTransacting {
     }
   }
 
-  /// Whether its version of the program has this record type. During a deploy, use it to choose the code that runs on
-  /// the instance.
+  /// Returns whether the version of the program on this instance declares the given record type. During a deploy, use
+  /// the result to choose which version of your code runs on the instance.
   public func declares(_ record: any Record.Type) -> Bool {
-    cluster.turn.withLock {
+    cluster.stateLock.withLock {
       let own: SimulatedProgram? = cluster.deployments.byNode[name]
       return own?.declares(record) == true || cluster.deployments.common.overridden(by: own).declares(record)
     }
   }
 
-  /// Sends commands to the leader that this instance knows, as soon as it can reach it.
+  /// Returns a handle that sends commands to the leader that this instance knows. A call waits until the instance can
+  /// reach that leader.
   public func leader(database: Int = 0, within limit: Duration? = nil, durability: Node.Durability? = nil)
     -> SimulatedLeader
   {
@@ -54,12 +57,12 @@ public struct SimulatedInstance: KeyspaceTransacting {
       cluster: cluster, database: database, limit: limit, durability: durability, instance: name, sender: name)
   }
 
-  /// Makes commands known to this instance, also after its restarts. See `Node.register`.
+  /// Registers custom commands on this instance only. They stay registered after a restart. See `Node.register`.
   public func register(_ commands: any CustomCommand.Type...) {
     cluster.add(SimulatedProgram(commands: commands), to: name)
   }
 
-  /// Runs a command here, on database 0.
+  /// Runs a command on this instance's own node, in database 0.
   public func execute(_ request: KeyspaceRequest) throws(TernError) -> Reply {
     let writes: Bool = try request.writes(in: cluster.commands)
     do {
@@ -69,10 +72,10 @@ public struct SimulatedInstance: KeyspaceTransacting {
     }
   }
 
-  /// Runs a command of the program here. See `Node.run`.
+  /// Runs a custom command on this instance's own node. See `Node.run`.
   @discardableResult
   public func run<Command: CustomCommand>(_ command: Command, database: Int) throws -> Command.Output {
-    try cluster.turn.withLock {
+    try cluster.stateLock.withLock {
       guard cluster.knows(Command.self, on: name) else { throw TernError.unregistered(Command.self) }
       return try write(database: database) { try $0.run(command) }
     }
@@ -80,7 +83,7 @@ public struct SimulatedInstance: KeyspaceTransacting {
 
   // MARK: closures
 
-  /// Reads this instance's data.
+  /// Runs `body` on this instance's own data, which may lag behind the leader.
   public func read<Value>(
     database: Int = 0, fileID: StaticString = #fileID, line: UInt = #line, _ body: (borrowing Reader) throws -> Value
   ) throws -> Value {
@@ -88,7 +91,9 @@ public struct SimulatedInstance: KeyspaceTransacting {
       on: name, .nothing, ReadTarget(database: database, site: CallSite(fileID, line)), checksSlots: true, body)
   }
 
-  /// Reads what no failover can undo. On a follower it throws `refused`.
+  /// Runs `body` on this instance's data, and returns once those data are as durable as `durability` requires. After a
+  /// quorum has confirmed the read, no failover can undo what `body` has seen. A follower cannot confirm a read, and
+  /// throws `refused`.
   @available(*, deprecated, message: "use keyspace.read { db in … }, with(consistency: .local) instead of .async")
   public func read<Value: Sendable>(
     database: Int = 0, durability: Node.Durability, fileID: StaticString = #fileID, line: UInt = #line,
@@ -98,14 +103,14 @@ public struct SimulatedInstance: KeyspaceTransacting {
     return try cluster.read(on: name, .asked(durability), target, checksSlots: true, body)
   }
 
-  /// Lets time pass until this instance's data are fresh enough, and reads them.
+  /// Lets virtual time pass until this instance's data are as fresh as `consistency` requires, and runs `body` on them.
   ///
-  /// - Throws: errors of `body`; `stale` if that takes longer than `limit`.
+  /// - Throws: errors of `body`; `stale` if the data are not fresh enough within `limit`.
   public func read<Value: Sendable>(
     _ consistency: ReadConsistency, within limit: Duration? = nil, database: Int = 0, fileID: StaticString = #fileID,
     line: UInt = #line, _ body: (borrowing Reader) throws -> Value
   ) throws -> Value {
-    try cluster.turn.withLock {
+    try cluster.stateLock.withLock {
       if cluster.isInClosure { throw SimulatedCluster.reentrant }
       try cluster.countRead()
       let target = ReadTarget(database: database, site: CallSite(fileID, line))
@@ -120,7 +125,8 @@ public struct SimulatedInstance: KeyspaceTransacting {
     }
   }
 
-  /// Writes without waiting for the quorum. On a follower it throws `readOnly`.
+  /// Runs `body` on this instance as one transaction, without waiting for the quorum. On a follower it throws
+  /// `readOnly`.
   @discardableResult
   public func write<Value>(
     database: Int = 0, fileID: StaticString = #fileID, line: UInt = #line, _ body: (borrowing Writer) throws -> Value
@@ -128,7 +134,8 @@ public struct SimulatedInstance: KeyspaceTransacting {
     try write(.moment, database, "\(fileID):\(line)", body, after: { $1 })
   }
 
-  /// The same with an explicit durability.
+  /// Runs `body` on this instance as one transaction, and lets virtual time pass until the write is as durable as
+  /// `durability` requires. Only the leader can write.
   @available(*, deprecated, message: "use transaction(durability:) { db in … }, which also works on a follower")
   @discardableResult
   public func write<Value: Sendable>(
@@ -138,7 +145,8 @@ public struct SimulatedInstance: KeyspaceTransacting {
     try write(.asked(durability), database, "\(fileID):\(line)", body, after: { $1 })
   }
 
-  /// The same, and also returns the position in the log after the write.
+  /// Runs `body` on this instance as one transaction, and waits until the write is as durable as `durability` requires.
+  /// Returns the result of `body`, and a token for the position in the log after the write.
   @available(
     *, deprecated, message: "use transaction(durability:), within ConsistencyToken.ofWrites if you need the token"
   )

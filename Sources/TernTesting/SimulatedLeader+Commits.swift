@@ -21,10 +21,10 @@ extension SimulatedLeader: CommitHost {
   package nonisolated(nonsending) func perform(
     _ request: CommitRequest, of call: CommitCall, on driver: any CommitDriver
   ) async {
-    cluster.turn.withLock { driver.submit(request, of: call) }
-    while !cluster.turn.withLock({ driver.withQueue { $0.start(call) } }) {
+    cluster.stateLock.withLock { driver.submit(request, of: call) }
+    while !cluster.stateLock.withLock({ driver.withQueue { $0.start(call) } }) {
       await Task.yield()
-      cluster.turn.withLock {
+      cluster.stateLock.withLock {
         if Task.isCancelled { driver.withQueue { $0.cancel(call) } }
         func hasRunningCalls() -> Bool { cluster.deployments.queues.contains { $0.withQueue { $0.hasRunningCalls } } }
         for _ in 0..<Self.stepsMax where !hasRunningCalls() { cluster.stepQueues(until: hasRunningCalls) }
@@ -34,8 +34,8 @@ extension SimulatedLeader: CommitHost {
 
   /// The loop of `CommitHost.commit` for the methods that are not `async`.
   func commitNow(_ write: CommandWrite) throws -> ForwardedBatch.Outcome {
-    cluster.turn.lock()
-    defer { cluster.turn.unlock() }
+    cluster.stateLock.lock()
+    defer { cluster.stateLock.unlock() }
     var write: CommandWrite = write
     let driver: any CommitDriver = try commitDriver
     let call: CommitCall = try driver.begin(write.options)
@@ -53,7 +53,7 @@ extension SimulatedLeader: CommitHost {
     throws
     -> CommitRequest?
   {
-    try cluster.turn.withLock {
+    try cluster.stateLock.withLock {
       guard let own: SimulatedCommitDriver = cluster.deployments.queues.first(where: { $0 === driver }) else {
         return .lock
       }
@@ -79,7 +79,7 @@ extension SimulatedCluster {
 
   /// - Parameter instance: nil for the calls of the cluster itself
   fileprivate func commitDriver(of instance: String?) throws -> SimulatedCommitDriver {
-    try turn.withLock {
+    try stateLock.withLock {
       if isInClosure { throw Self.reentrant }
       questions = 0
       let node: SimulatedNode? = try instance.map(running)

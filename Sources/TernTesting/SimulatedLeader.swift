@@ -7,7 +7,8 @@ internal import TernSimulation
 /// The counterpart of `Node.leader` for a simulated cluster: runs commands on the leader, alone or as a transaction.
 /// Writes go through the same commit queue as on a node.
 public struct SimulatedLeader: KeyspaceLeading {
-  /// The cluster's.
+  /// The coder that converts values of your own types to bytes and back. It is the cluster's
+  /// ``SimulatedCluster/coder``.
   public var coder: any ValueCoder { cluster.coder }
 
   let cluster: SimulatedCluster
@@ -21,7 +22,7 @@ public struct SimulatedLeader: KeyspaceLeading {
 
   var wait: SimulatedCluster.Wait { durability.map { .asked($0) } ?? .usual }
 
-  /// Runs one command. See `Leader.run`.
+  /// Runs one command on the leader, and returns its result. See `Leader.run`.
   ///
   /// - Throws: the command's error reply, `unavailable`, `outcomeUnknown`, `refused`, `noSuchDatabase`, `reentrant`.
   @discardableResult
@@ -29,7 +30,8 @@ public struct SimulatedLeader: KeyspaceLeading {
     try decoded(command, try perform([command.request]).replies.first).get()
   }
 
-  /// As ``run(_:)``, and also returns the position in the leader's log after the command.
+  /// Runs one command on the leader. Returns its result, and a token for the position in the leader's log after the
+  /// command.
   @available(*, deprecated, message: "use run(_:), within ConsistencyToken.ofWrites if another instance needs a token")
   public func runWithToken<Value>(_ command: KeyspaceCommand<Value>) throws -> (value: Value, token: ConsistencyToken) {
     try runWithPosition(command)
@@ -45,9 +47,11 @@ public struct SimulatedLeader: KeyspaceLeading {
     return (try decoded(command, outcome.replies.first).get(), token)
   }
 
-  /// Runs commands as one transaction. A command that fails does not undo the others: each has its own result.
+  /// Runs commands on the leader as one transaction. A command that fails does not undo the other commands: each
+  /// command has its own result.
   ///
-  /// - Throws: as ``run(_:)``, except for errors of the commands themselves.
+  /// - Throws: `unavailable`, `outcomeUnknown`, `refused`, `noSuchDatabase`, `reentrant`. The error of an individual
+  ///   command is returned in its result instead.
   @available(*, deprecated, message: "use keyspace.pipelineResults(…), or keyspace.transaction { db in … }")
   public func transaction<each Value>(_ commands: repeat KeyspaceCommand<each Value>) throws -> (
     repeat Result<each Value, TernError>
@@ -61,9 +65,11 @@ public struct SimulatedLeader: KeyspaceLeading {
     return (repeat next(each commands))
   }
 
-  /// The same, for any number of commands with one type of result.
+  /// Runs an array of commands with the same result type on the leader, as one transaction. A command that fails does
+  /// not undo the other commands: each command has its own result.
   ///
-  /// - Throws: as above.
+  /// - Throws: `unavailable`, `outcomeUnknown`, `refused`, `noSuchDatabase`, `reentrant`. The error of an individual
+  ///   command is returned in its result instead.
   @available(*, deprecated, message: "use keyspace.pipelineResults(…), or keyspace.transaction { db in … }")
   public func transaction<Value>(_ commands: [KeyspaceCommand<Value>]) throws -> [Result<Value, TernError>] {
     guard !commands.isEmpty else { return [] }
@@ -82,7 +88,7 @@ public struct SimulatedLeader: KeyspaceLeading {
     if isTransaction { batch.isTransaction = true }
     batch.wantsToken = wantsToken
     if batch.writes { return try write(batch, requests) }
-    let end: Int64 = cluster.turn.withLock { cluster.world.now } + timeLimit.wholeMilliseconds
+    let end: Int64 = cluster.stateLock.withLock { cluster.world.now } + timeLimit.wholeMilliseconds
     var route = CommandRead(batch, cluster.commands)
     if route.triesOwnData, let replies: [Result<Reply, TernError>] = try readHere({ requests.replies(in: $0) }) {
       return ForwardedBatch.Outcome(replies: replies, token: nil)
@@ -101,13 +107,13 @@ public struct SimulatedLeader: KeyspaceLeading {
   }
 
   private var sendersCommits: CommitState? {
-    cluster.turn.withLock { (try? sender.map(cluster.running)).flatMap(cluster.commitState) }
+    cluster.stateLock.withLock { (try? sender.map(cluster.running)).flatMap(cluster.commitState) }
   }
 
   private func write(_ batch: ForwardedBatch, _ requests: [KeyspaceRequest]) throws -> ForwardedBatch.Outcome {
     guard checksSlots else { return try commitNow(CommandWrite(batch, options: commitOptions)) }
     if let instance, !SimulatedInstance(cluster: cluster, name: instance).isLeader {
-      try cluster.turn.withLock {
+      try cluster.stateLock.withLock {
         try cluster.slotRule.check(requests, in: cluster.commands) { cluster.warnings.append($0.message) }
       }
     }
@@ -129,8 +135,8 @@ public struct SimulatedLeader: KeyspaceLeading {
   }
 
   private func execute(_ requests: [KeyspaceRequest], in engine: Engine) throws -> [Result<Reply, TernError>] {
-    try cluster.checkingSlots(KeyspaceRequest.site(of: requests)) { watch in
-      let writer = try Writer(engine, database, coder: cluster.coder, watch: watch)
+    try cluster.checkingSlots(KeyspaceRequest.site(of: requests)) { tracker in
+      let writer = try Writer(engine, database, coder: cluster.coder, watch: tracker)
       var replies: [Result<Reply, TernError>] = []
       for request in requests {
         do throws(TernError) {
@@ -172,7 +178,7 @@ extension SimulatedLeader: NodeLeading {
 
   package func readHere<Value>(_ body: (borrowing Reader) throws -> Value) throws -> Value? {
     guard let sender else { return nil }
-    return try cluster.turn.withLock {
+    return try cluster.stateLock.withLock {
       if cluster.isInClosure { throw SimulatedCluster.reentrant }
       let reads: SimulatedReads = try .of(try cluster.running(sender), in: cluster)
       let board: SnapshotBoard = reads.context.board
@@ -186,11 +192,11 @@ extension SimulatedLeader: NodeLeading {
 }
 
 extension SimulatedCluster {
-  /// Runs commands on the leader: `cluster.leader().run(.incr("visits"))`. The counterpart of `Node.leader`.
+  /// Returns a handle that runs commands on the leader, like `Node.leader`: `cluster.leader().run(.incr("visits"))`.
   ///
   /// - Parameters:
-  ///   - limit: how long a call may take, in virtual time; nil: ``commandLimit``.
-  ///   - durability: how durable a write must be before a call returns; nil: as the cluster is configured.
+  ///   - limit: how long a call may take, in virtual time; by default ``commandLimit``.
+  ///   - durability: how durable a write must be before a call returns; by default the cluster's configured durability.
   public func leader(database: Int = 0, within limit: Duration? = nil, durability: Node.Durability? = nil)
     -> SimulatedLeader
   {

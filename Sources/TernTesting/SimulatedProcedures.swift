@@ -48,7 +48,7 @@ struct SimulatedProcedures {
 
 extension SimulatedLeader {
   package func declare(_ procedure: ProcedureDefinition) -> TernError? {
-    cluster.turn.withLock { cluster.declare(procedure, on: instance) }
+    cluster.stateLock.withLock { cluster.declare(procedure, on: instance) }
   }
 }
 

@@ -4,8 +4,8 @@ internal import TernEngine
 internal import TernNode
 internal import TernSimulation
 
-/// What one version of your program registers on its node. ``SimulatedCluster/deploy(_:to:within:)`` gives nodes
-/// different versions.
+/// The custom commands and record types that one version of your program registers on its node. Use
+/// ``SimulatedCluster/deploy(_:to:within:)`` to run different versions on different nodes.
 public struct SimulatedProgram: Sendable {
   private(set) var commands: [any CustomCommand.Type] = []
   /// The types whose collections a deploy declares.
@@ -14,11 +14,12 @@ public struct SimulatedProgram: Sendable {
   private var collections: [Declaration] = []
   typealias Declaration = (type: any Record.Type, declare: @Sendable (Engine) -> Void)
 
-  /// A version with these commands. Different versions may have different types for one name.
+  /// Creates a version of the program with these custom commands. Different versions may use different types for the
+  /// same command name.
   public init(_ commands: any CustomCommand.Type...) { self.commands = commands }
 
-  /// A version with these record types and commands. Different versions may have different types for one
-  /// `collectionName`.
+  /// Creates a version of the program with these record types and custom commands. Different versions may use different
+  /// types for the same `collectionName`.
   public init(records: [any Record.Type], commands: [any CustomCommand.Type] = []) {
     self.records = records
     self.commands = commands
@@ -81,26 +82,28 @@ struct Deployments {
   var firstDialect: Dialect = .batches
 }
 
-/// Two versions of a program side by side.
+/// Rolling deploys, in which two versions of a program run side by side.
 extension SimulatedCluster {
   /// Restarts one node with another version of the program, as a rolling deploy does: a leader hands over its role, the
   /// node saves its data and stops, and time passes until the cluster has settled again.
   ///
-  /// The node keeps this version through later restarts, along with the commands of ``register(_:)``. A call of a
-  /// command reaches the leader's version of it by name and arguments, as between real instances.
+  /// The node keeps this version through later restarts, along with the commands of ``register(_:)``. As between real
+  /// instances, a command is sent to the leader as its name and arguments, and the leader runs its own version of the
+  /// command.
   ///
-  /// The node loses the procedures that were declared on its instance. Declare the new version's after the deploy.
+  /// The node loses the procedures that were declared on its instance. Declare the new version's procedures after the
+  /// deploy.
   ///
-  /// The version's record types replace the node's earlier ones, and the deploy waits until the node is ready. To roll
+  /// The version's record types replace the node's earlier types, and the deploy waits until the node is ready. To roll
   /// back, deploy the earlier version again.
   ///
-  /// - Throws: `unavailable` if that takes longer than `limit`, or if the node is not ready because it cannot read its
-  ///   records; `other` if there is no node with that name; `reentrant`.
+  /// - Throws: `unavailable` if the deploy takes longer than `limit`, or if the node is not ready because it cannot
+  ///   read its records; `other` if there is no node with that name; `reentrant` inside a closure of the cluster.
   public func deploy(_ program: SimulatedProgram, to name: String, within limit: Duration = .seconds(120))
     throws(TernError)
   {
-    turn.lock()
-    defer { turn.unlock() }
+    stateLock.lock()
+    defer { stateLock.unlock() }
     if isInClosure { throw Self.reentrant }
     guard let node = world.nodes.first(where: { $0.name == name }) else { throw unknown(name, among: nodeNames) }
     let end: Int64 = world.now + limit.wholeMilliseconds
@@ -145,8 +148,8 @@ extension SimulatedCluster {
     _ = SimulatedInstance(cluster: self, name: name).collection(record)
   }
 
-  /// Deploys a version to all nodes, one after the other, and last to the one that leads at the start. See
-  /// ``deploy(_:to:within:)``.
+  /// Deploys a version of the program to all nodes, one after the other. The node that leads at the start comes last.
+  /// See ``deploy(_:to:within:)``.
   ///
   /// - Parameter step: called after each node, with its name. Run the old and the new version of your code here.
   /// - Throws: errors of `step` and of ``deploy(_:to:within:)``.
@@ -157,7 +160,11 @@ extension SimulatedCluster {
     }
   }
 
-  /// The same with an asynchronous step.
+  /// Deploys a version of the program to all nodes, one after the other, and awaits `step` after each node. The node
+  /// that leads at the start comes last.
+  ///
+  /// - Parameter step: called after each node, with its name. Run the old and the new version of your code here.
+  /// - Throws: errors of `step` and of ``deploy(_:to:within:)``.
   public nonisolated(nonsending) func deploy(
     _ program: SimulatedProgram, afterEach step: nonisolated(nonsending) (String) async throws -> Void
   ) async throws {
@@ -168,14 +175,14 @@ extension SimulatedCluster {
   }
 
   private var deployOrder: [String] {
-    let leader: String? = turn.withLock { leadingNode?.name }
+    let leader: String? = stateLock.withLock { leadingNode?.name }
     return nodeNames.filter { $0 != leader } + nodeNames.filter { $0 == leader }
   }
 
   /// Adds parts to one node's version, or to all nodes, also for their later starts.
   func add(_ parts: SimulatedProgram, to name: String? = nil) {
-    turn.lock()
-    defer { turn.unlock() }
+    stateLock.lock()
+    defer { stateLock.unlock() }
     let added: SimulatedProgram =
       if let name { deployments.byNode[name, default: SimulatedProgram()].add(parts) } else {
         deployments.common.add(parts)

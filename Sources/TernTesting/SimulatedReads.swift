@@ -22,7 +22,7 @@ final class SimulatedReads: ReadHost, @unchecked Sendable {
   private var checksSlots: Bool = true
   private var questions: QuestionRounds<Waiter> = QuestionRounds()
 
-  /// The caller has the cluster's turn.
+  /// The caller holds the cluster's lock.
   static func of(_ node: SimulatedNode, in cluster: SimulatedCluster) throws -> SimulatedReads {
     guard let core: NodeCore = node.core else { throw TernError(.notRunning, "\(node.name) is down") }
     let reads: SimulatedReads = core.program.reads as? SimulatedReads ?? SimulatedReads(cluster, node, core)
@@ -39,7 +39,7 @@ final class SimulatedReads: ReadHost, @unchecked Sendable {
   }
 
   var isCurrent: Bool { core != nil && node?.core === core }
-  var steadyTime: Int64 { cluster?.turn.withLock { core?.steadyTime } ?? 0 }
+  var steadyTime: Int64 { cluster?.stateLock.withLock { core?.steadyTime } ?? 0 }
   var wallTime: Int64 { (try? withNode { $1 }) ?? 0 }
   var thread: UInt { 0 }
   var admitsCaller: Bool { isCurrent && cluster?.isInClosure == false }
@@ -51,21 +51,21 @@ final class SimulatedReads: ReadHost, @unchecked Sendable {
   func runClosure(for target: ReadTarget, _ body: (KeyTracker?) throws -> Void) throws {
     let site: CallSite = target.site
     guard let cluster else { throw notRunning }
-    try cluster.turn.withLock {
+    try cluster.stateLock.withLock {
       try cluster.running("\(site)") { try checksSlots ? cluster.checkingSlots("\(site)", body) : body(nil) }
     }
   }
 
   func withNode<Value>(_ body: (NodeCore, Int64) throws -> Value) throws -> Value {
     guard let cluster else { throw notRunning }
-    return try cluster.turn.withLock {
+    return try cluster.stateLock.withLock {
       guard let node, isCurrent, let value: Value = try cluster.world.perform(in: node, body) else { throw notRunning }
       return value
     }
   }
 
   func underLock(_ body: @escaping @Sendable (NodeCore) -> Void) {
-    cluster?.turn.withLock { if let core { body(core) } }
+    cluster?.stateLock.withLock { if let core { body(core) } }
   }
 
   func relay(_ call: ProgramCall) { try? withNode { core, _ in core.relay?.begin(call) } }
@@ -98,7 +98,7 @@ final class SimulatedReads: ReadHost, @unchecked Sendable {
   }
 
   /// Returns nil if the call has declined, the node has ended, or the caller has lost interest. The caller has the
-  /// cluster's turn.
+  /// cluster's lock.
   ///
   /// - Parameter earlier: the result of a run that has yet to be confirmed
   func finish<Value>(

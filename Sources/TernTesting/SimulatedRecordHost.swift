@@ -5,9 +5,10 @@ internal import TernNode
 internal import TernSimulation
 
 extension SimulatedCluster {
-  /// A collection as the instance of one node has it. Only that node declares the type's indexes, until another version
-  /// is deployed to it. Reads and live queries use its data, and writes go to the leader. `collection(_:)` declares
-  /// them on all nodes, and reads on the leader.
+  /// Returns a collection as the instance on the named node sees it. Only that node declares the type's indexes, and
+  /// keeps them until another version of the program is deployed to it. Reads and live queries use that node's data,
+  /// and writes go to the leader. In contrast, `collection(_:)` declares the indexes on all nodes, and reads on the
+  /// leader.
   ///
   /// - Throws: `other` if there is no node with that name.
   public func collection<Value: Record>(_ type: Value.Type, on name: String) throws(TernError) -> RecordCollection<
@@ -62,7 +63,7 @@ struct SimulatedRecordHost: RecordHost {
 
   var reads: any ReadHost {
     get throws {
-      try cluster.turn.withLock {
+      try cluster.stateLock.withLock {
         guard let node: SimulatedNode = try name.map(cluster.running) ?? cluster.leadingNode else {
           throw TernError(.unavailable, "there is no leader")
         }
@@ -91,7 +92,7 @@ struct SimulatedRecordHost: RecordHost {
 
   func wait(for signal: WakeSignal?, round: Int) async throws -> Bool {
     // A write returns before it has reached every follower, so a task that has waited for long advances the time again.
-    let sinceWrite: Int64 = cluster.turn.withLock { cluster.world.now - cluster.lastWriteTime }
+    let sinceWrite: Int64 = cluster.stateLock.withLock { cluster.world.now - cluster.lastWriteTime }
     if round < Self.rounds || sinceWrite < Self.deliveryMilliseconds {
       cluster.advance(by: .milliseconds(10))
     } else {

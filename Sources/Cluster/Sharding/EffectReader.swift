@@ -49,7 +49,7 @@ package struct EffectReader {
   private var parser = RESPReplyParser(limits: .trusted)
   private var isInTransaction = false
   private var end: Int64
-  /// The last place that is not within a transaction, from which another reader can continue.
+  /// The latest position that is not within a transaction, from which another reader can continue.
   package private(set) var boundary: Int64
   /// Selected there.
   package private(set) var database: Int

@@ -15,7 +15,7 @@ package struct ServerFailure: Error, Hashable, Sendable, CustomStringConvertible
 /// The connections to the servers of a cluster, or to a single server, and what is known of its slots. On the network's
 /// thread.
 package final class ServerPool: @unchecked Sendable {
-  private struct Place: Hashable {
+  private struct LinkKey: Hashable {
     let address: ServerAddress
     let readsReplica: Bool
     var order: (String, Int, Int) { (address.host, address.port, readsReplica ? 1 : 0) }
@@ -24,10 +24,11 @@ package final class ServerPool: @unchecked Sendable {
   package let network: any ServerNetwork
   private let seeds: [ServerAddress]
   package private(set) var map: SlotMap?
-  private var links: [Place: any ServerChannel] = [:]
+  private var links: [LinkKey: any ServerChannel] = [:]
   private var waiting: [@Sendable (Result<SlotMap, ServerFailure>) -> Void] = []
-  /// Where the next question about slots begins, so that one node with outdated knowledge does not decide alone.
-  private var turn = 0
+  /// The position of the server that is asked first for the slot map. It rotates, so that one node with outdated
+  /// knowledge does not decide alone.
+  private var firstToAsk = 0
   private var isClosed = false
   private static let questionMilliseconds: Int64 = 2000
   private static let checkMilliseconds: Int64 = 100
@@ -39,10 +40,10 @@ package final class ServerPool: @unchecked Sendable {
   }
 
   package func link(to address: ServerAddress, readsReplica: Bool = false) -> any ServerChannel {
-    let place = Place(address: address, readsReplica: readsReplica)
-    if let link = links[place], !link.isOver { return link }
+    let key = LinkKey(address: address, readsReplica: readsReplica)
+    if let link = links[key], !link.isOver { return link }
     let link = network.connection(to: address, readsReplica: readsReplica)
-    if isClosed { link.close("the client is closed") } else { links[place] = link }
+    if isClosed { link.close("the client is closed") } else { links[key] = link }
     return link
   }
 
@@ -80,8 +81,8 @@ package final class ServerPool: @unchecked Sendable {
     guard !known.isEmpty else {
       return finish(.failure(ServerFailure(description: "no addresses to connect to", isFinal: true)))
     }
-    turn = (turn + 1) % known.count
-    ask(Array(known[turn...] + known[..<turn]), [])
+    firstToAsk = (firstToAsk + 1) % known.count
+    ask(Array(known[firstToAsk...] + known[..<firstToAsk]), [])
   }
 
   private func ask(_ addresses: [ServerAddress], _ problems: [String]) {

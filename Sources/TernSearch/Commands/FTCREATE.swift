@@ -2,15 +2,16 @@ public import Tern
 
 /// Options of `FT.CREATE`.
 public enum FTCREATE {
-  /// The type of the indexed keys.
+  /// The type of the keys that an index covers.
   public enum On: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// Hashes. A field of the schema names a field of the hash.
+    /// The index covers hashes. Each field of the schema names a field of the hash.
     case hash = "HASH"
-    /// JSON documents. A field of the schema names a path, and needs an alias for queries.
+    /// The index covers JSON documents. Each field of the schema names a JSON path, and needs an alias by which queries
+    /// refer to it.
     case json = "JSON"
   }
 
-  /// A field of the schema: `.text("$.title", as: "title")`.
+  /// A field of an index's schema, for example `.text("$.title", as: "title")`.
   public struct Field: KeyspaceRequestPart, Hashable, Sendable {
     private var words: [String]
 
@@ -18,12 +19,12 @@ public enum FTCREATE {
       words = [identifier] + (alias.map { ["AS", $0] } ?? []) + type
     }
 
-    /// Words.
+    /// A full-text field, which queries search by words.
     ///
     /// - Parameters:
-    ///   - weight: multiplies their scores.
-    ///   - nostem: only the word itself matches, not its other forms.
-    ///   - indexempty: a query can find the empty text.
+    ///   - weight: the factor by which the scores of this field's words are multiplied.
+    ///   - nostem: if true, a word matches only itself, and not its other grammatical forms.
+    ///   - indexempty: if true, a query can find documents in which this field is an empty string.
     public static func text(
       _ identifier: String, as alias: String? = nil, weight: Double = 1, nostem: Bool = false, indexempty: Bool = false
     )
@@ -33,11 +34,12 @@ public enum FTCREATE {
         "INDEXEMPTY", if: indexempty)
     }
 
-    /// Values that match as a whole.
+    /// A tag field, whose values match only as a whole.
     ///
     /// - Parameters:
-    ///   - separator: splits a text into tags; by default a comma in hashes, and none in documents.
-    ///   - indexempty: a query can find the empty tag.
+    ///   - separator: the character that splits a string into tags. By default, hashes use a comma, and strings in JSON
+    ///     documents are not split.
+    ///   - indexempty: if true, a query can find documents with an empty tag.
     public static func tag(
       _ identifier: String, as alias: String? = nil, separator: Character? = nil, casesensitive: Bool = false,
       indexempty: Bool = false
@@ -46,15 +48,16 @@ public enum FTCREATE {
         .with("CASESENSITIVE", if: casesensitive).with("INDEXEMPTY", if: indexempty)
     }
 
-    /// Numbers, for ranges.
+    /// A numeric field, which queries filter by range.
     public static func numeric(_ identifier: String, as alias: String? = nil) -> Field {
       Field(identifier, alias, ["NUMERIC"])
     }
 
-    /// Places, as `longitude,latitude`.
+    /// A field of geographic coordinates, written as `longitude,latitude`.
     public static func geo(_ identifier: String, as alias: String? = nil) -> Field { Field(identifier, alias, ["GEO"]) }
 
-    /// Vectors of `Float`: an array of numbers in a document, and `Bytes(vector:)` in a hash.
+    /// A field of `Float` vectors with `dim` components. In a JSON document the vector is an array of numbers; in a
+    /// hash, store it as `Bytes(vector:)`.
     public static func vector(
       _ identifier: String, as alias: String? = nil, dim: Int, distanceMetric: VectorMetric,
       algorithm: VectorAlgorithm = .flat
@@ -69,10 +72,12 @@ public enum FTCREATE {
         identifier, alias, ["VECTOR", algorithm.graph == nil ? "FLAT" : "HNSW", "\(options.count)"] + options)
     }
 
-    /// The same field with `SORTABLE`: aggregations have it without `load`, and its text sorts without regard to case.
+    /// A copy of this field with the option `SORTABLE`. Aggregations can use a sortable field without `load`, and its
+    /// text sorts case-insensitively.
     public var sortable: Field { with("SORTABLE") }
 
-    /// The same field with `INDEXMISSING`: `ismissing(@name)` finds the documents that lack it.
+    /// A copy of this field with the option `INDEXMISSING`, which lets the query `ismissing(@name)` find the documents
+    /// that lack the field.
     public var indexmissing: Field { with("INDEXMISSING") }
 
     private func with(_ word: String, if isPresent: Bool = true) -> Field {

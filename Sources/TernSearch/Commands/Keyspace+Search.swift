@@ -1,9 +1,10 @@
 public import Tern
 
 extension KeyspaceReading where Self: ~Copyable {
-  /// Finds the documents that match a query; the first ten without `limit`. `FT.SEARCH`.
+  /// Finds the documents that match a query (`FT.SEARCH`). Without `limit`, the result has the first ten matches.
   ///
-  /// Except on a snapshot, it holds the node's lock while it runs. It throws `loading` while the index is being built.
+  /// Unless it runs on a snapshot, the query holds the node's lock until it finishes. It throws `loading` while the
+  /// index is being built.
   public func ftSearch(
     index: some KeyspaceBytes, query: some KeyspaceBytes, dialect: Int = 2, inorder: Bool = false,
     limit: FTSEARCH.Limit? = nil,
@@ -19,9 +20,10 @@ extension KeyspaceReading where Self: ~Copyable {
         scorer: scorer, slop: slop, sortby: sortby, timeout: timeout, verbatim: verbatim, withscores: withscores))
   }
 
-  /// Groups, computes and sorts values of the documents that match a query. `FT.AGGREGATE`.
+  /// Groups, computes and sorts values of the documents that match a query (`FT.AGGREGATE`).
   ///
-  /// Except on a snapshot, it holds the node's lock while it runs. It throws `loading` while the index is being built.
+  /// Unless it runs on a snapshot, the query holds the node's lock until it finishes. It throws `loading` while the
+  /// index is being built.
   public func ftAggregate(
     index: some KeyspaceBytes, query: some KeyspaceBytes, dialect: Int = 2, inorder: Bool = false,
     load: [FTSEARCH.Field] = [],
@@ -37,9 +39,9 @@ extension KeyspaceReading where Self: ~Copyable {
 }
 
 extension KeyspaceWriting where Self: ~Copyable {
-  /// Creates an index of hashes or JSON documents. `FT.CREATE`.
+  /// Creates an index of hashes or JSON documents (`FT.CREATE`).
   ///
-  /// Existing keys are indexed in the background. Without `prefix`, it has all keys of the type.
+  /// Existing keys are indexed in the background. Without `prefix`, the index covers all keys of the type `on`.
   public func ftCreate(
     indexName: some KeyspaceBytes, on: FTCREATE.On = .hash, prefix: [Bytes] = [], filter: String? = nil,
     score: Double? = nil,
@@ -52,16 +54,16 @@ extension KeyspaceWriting where Self: ~Copyable {
         stopwords: stopwords, schema: schema))
   }
 
-  /// Adds fields to an index. `FT.ALTER`.
+  /// Adds fields to the schema of an existing index (`FT.ALTER`).
   public func ftAlter(indexName: some KeyspaceBytes, schema: [FTCREATE.Field]) throws(TernError) {
     try run(.ftAlter(indexName: indexName, schema: schema))
   }
 }
 
 extension KeyspaceLeading {
-  /// Creates an index of hashes or JSON documents. `FT.CREATE`.
+  /// Creates an index of hashes or JSON documents (`FT.CREATE`).
   ///
-  /// Existing keys are indexed in the background. Without `prefix`, it has all keys of the type.
+  /// Existing keys are indexed in the background. Without `prefix`, the index covers all keys of the type `on`.
   public func ftCreate(
     indexName: some KeyspaceBytes, on: FTCREATE.On = .hash, prefix: [Bytes] = [], filter: String? = nil,
     score: Double? = nil,
@@ -74,14 +76,15 @@ extension KeyspaceLeading {
         stopwords: stopwords, schema: schema))
   }
 
-  /// Adds fields to an index. `FT.ALTER`.
+  /// Adds fields to the schema of an existing index (`FT.ALTER`).
   public func ftAlter(indexName: some KeyspaceBytes, schema: [FTCREATE.Field]) async throws {
     try await run(.ftAlter(indexName: indexName, schema: schema))
   }
 
-  /// Finds the documents that match a query; the first ten without `limit`. `FT.SEARCH`.
+  /// Finds the documents that match a query (`FT.SEARCH`). Without `limit`, the result has the first ten matches.
   ///
-  /// A long query continues on a snapshot. It waits for an index that is being built, within the leader's time limit.
+  /// A long query continues on a snapshot, so that it does not block other calls. If the index is still being built,
+  /// the call waits for it, up to the time limit of this leader handle.
   public func ftSearch(
     index: some KeyspaceBytes, query: some KeyspaceBytes, dialect: Int = 2, inorder: Bool = false,
     limit: FTSEARCH.Limit? = nil,
@@ -97,9 +100,10 @@ extension KeyspaceLeading {
         scorer: scorer, slop: slop, sortby: sortby, timeout: timeout, verbatim: verbatim, withscores: withscores))
   }
 
-  /// Groups, computes and sorts values of the documents that match a query. `FT.AGGREGATE`.
+  /// Groups, computes and sorts values of the documents that match a query (`FT.AGGREGATE`).
   ///
-  /// A long query continues on a snapshot. It waits for an index that is being built, within the leader's time limit.
+  /// A long query continues on a snapshot, so that it does not block other calls. If the index is still being built,
+  /// the call waits for it, up to the time limit of this leader handle.
   public func ftAggregate(
     index: some KeyspaceBytes, query: some KeyspaceBytes, dialect: Int = 2, inorder: Bool = false,
     load: [FTSEARCH.Field] = [],

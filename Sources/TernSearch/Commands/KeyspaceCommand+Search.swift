@@ -1,10 +1,10 @@
 public import Tern
 
-/// The commands whose options the command table does not describe.
+/// The search commands that are written by hand, because the command table does not describe their options.
 extension KeyspaceCommand {
-  /// Creates an index of hashes or JSON documents. `FT.CREATE`.
+  /// Creates an index of hashes or JSON documents (`FT.CREATE`).
   ///
-  /// Existing keys are indexed in the background. Without `prefix`, it has all keys of the type.
+  /// Existing keys are indexed in the background. Without `prefix`, the index covers all keys of the type `on`.
   public static func ftCreate(
     indexName: some KeyspaceBytes, on: FTCREATE.On = .hash, prefix: [Bytes] = [], filter: String? = nil,
     score: Double? = nil,
@@ -20,12 +20,12 @@ extension KeyspaceCommand {
     return Self(options.word("SCHEMA").parts(schema)) { _ in }
   }
 
-  /// Adds fields to an index. `FT.ALTER`.
+  /// Adds fields to the schema of an existing index (`FT.ALTER`).
   public static func ftAlter(indexName: some KeyspaceBytes, schema: [FTCREATE.Field]) -> Self where Value == Void {
     Self(KeyspaceRequest("FT.ALTER").value(indexName).word("SCHEMA").word("ADD").parts(schema)) { _ in }
   }
 
-  /// Finds the documents that match a query; the first ten without `limit`. `FT.SEARCH`.
+  /// Finds the documents that match a query (`FT.SEARCH`). Without `limit`, the result has the first ten matches.
   public static func ftSearch(
     index: some KeyspaceBytes, query: some KeyspaceBytes, dialect: Int = 2, inorder: Bool = false,
     limit: FTSEARCH.Limit? = nil,
@@ -49,7 +49,7 @@ extension KeyspaceCommand {
     }
   }
 
-  /// Groups, computes and sorts values of the documents that match a query. `FT.AGGREGATE`.
+  /// Groups, computes and sorts values of the documents that match a query (`FT.AGGREGATE`).
   public static func ftAggregate(
     index: some KeyspaceBytes, query: some KeyspaceBytes, dialect: Int = 2, inorder: Bool = false,
     load: [FTSEARCH.Field] = [],

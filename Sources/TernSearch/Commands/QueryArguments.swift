@@ -1,14 +1,14 @@
 public import Tern
 
-/// The value of a `$name` in a query: a text, a number, `Bytes`, or a vector as `[Float]`. It is never read as syntax,
-/// so pass what users have typed this way.
+/// The value of a `$name` parameter in a query: a string, a number, `Bytes`, or a vector as `[Float]`. A parameter is
+/// never parsed as query syntax, so pass user input as a parameter.
 public protocol SearchParameter: Sendable {
-  /// As it is sent.
+  /// The bytes that are sent to the server as the parameter's value.
   var parameterBytes: Bytes { get }
 }
 
 extension SearchParameter where Self: KeyspaceBytes {
-  /// The value's own bytes.
+  /// The bytes that are sent as the parameter's value, which are the value's usual bytes in the keyspace.
   public var parameterBytes: Bytes { Bytes(self) }
 }
 
@@ -18,20 +18,20 @@ extension Double: SearchParameter {}
 extension Bytes: SearchParameter {}
 
 extension [Float]: SearchParameter {
-  /// `FLOAT32`, little-endian.
+  /// The vector as it is sent to the server: each component as a little-endian `FLOAT32`.
   public var parameterBytes: Bytes { Bytes(vector: self) }
 }
 
 /// Options of `FT.SEARCH`.
 public enum FTSEARCH {
-  /// `LIMIT offset count`
+  /// The range of hits that a search returns: `LIMIT offset count`.
   public struct Limit: KeyspaceRequestPart, Hashable, Sendable {
-    /// The hits to skip.
+    /// The number of hits to skip.
     public var offset: Int
-    /// The hits to return.
+    /// The maximum number of hits to return.
     public var count: Int
 
-    /// `LIMIT offset count`
+    /// Creates a limit that skips `offset` hits, and returns at most `count` hits.
     public init(offset: Int = 0, count: Int) { (self.offset, self.count) = (offset, count) }
 
     package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
@@ -39,124 +39,132 @@ public enum FTSEARCH {
     }
   }
 
-  /// The direction of an order.
+  /// The direction in which results are sorted.
   public enum Direction: String, Hashable, Sendable {
-    /// The least value first.
+    /// Ascending order: the smallest value comes first.
     case asc = "ASC"
-    /// The greatest value first.
+    /// Descending order: the largest value comes first.
     case desc = "DESC"
   }
 
-  /// A field to sort by. A string literal is an ascending one.
+  /// A field to sort by, and the direction. A string literal names a field to sort by in ascending order.
   public struct Sortby: ExpressibleByStringLiteral, Hashable, Sendable {
-    /// Its name in the schema, or that of a distance.
+    /// The name of a field in the schema, or the name that the query gives to a vector distance.
     public var field: String
-    /// The direction.
+    /// Whether to sort in ascending or descending order.
     public var direction: Direction
 
-    /// `field [ASC | DESC]`
+    /// Creates a sort order by `field`, which is sent as `field [ASC | DESC]`.
     public init(field: String, direction: Direction = .asc) { (self.field, self.direction) = (field, direction) }
-    /// Ascending.
+    /// Creates an ascending sort order by the named field.
     public init(stringLiteral field: String) { self.init(field: field) }
   }
 
-  /// A value to return: a field of the schema or of the hash, or a path in the document. A string literal keeps its
-  /// name.
+  /// A value for a query to return: a field of the schema, a field of the hash, or a path in the JSON document. A
+  /// string literal names a value that is returned without an alias.
   public struct Field: ExpressibleByStringLiteral, Hashable, Sendable {
     let words: [String]
 
-    /// `field [AS alias]`
+    /// Selects `field`, to be returned under the name `alias` if there is one: `field [AS alias]`.
     public init(field: String, alias: String? = nil) { words = [field] + (alias.map { ["AS", $0] } ?? []) }
-    /// Without an alias.
+    /// Selects the named field, to be returned under its own name.
     public init(stringLiteral field: String) { self.init(field: field) }
   }
 
-  /// How hits are ranked.
+  /// The scoring function by which a search ranks its hits.
   public struct Scorer: KeyspaceRequestWord, Hashable, Sendable {
-    /// As in the command.
+    /// The scorer's name, as it is sent after `SCORER`.
     public let rawValue: String
 
-    /// Any scorer by its name.
+    /// Creates a scorer from the name that `FT.SEARCH` accepts after `SCORER`.
     public init(rawValue: String) { self.rawValue = rawValue }
-    /// `TFIDF`
+    /// Ranks hits by term frequency and inverse document frequency (`TFIDF`).
     public static let tfidf: Scorer = Scorer(rawValue: "TFIDF")
-    /// `BM25STD`
+    /// Ranks hits by the standard BM25 formula (`BM25STD`).
     public static let bm25std: Scorer = Scorer(rawValue: "BM25STD")
   }
 }
 
-/// Options of `FT.AGGREGATE`. The names of properties may be written with or without `@`; expressions need it.
+/// Options of `FT.AGGREGATE`. You may write a property's name with or without a leading `@`, except inside an
+/// expression, where the `@` is required.
 public enum FTAGGREGATE {
-  /// One step of the pipeline. It gets the rows of the step before it.
+  /// One step of an aggregation pipeline. Each step receives the rows that the previous step produced.
   public struct Step: Hashable, Sendable {
     let words: [String]
 
-    /// Computes a property: `.apply("@price * 1.2", as: "gross")`.
+    /// A step that computes a new property for each row: `.apply("@price * 1.2", as: "gross")`.
     public static func apply(_ expression: String, as name: String) -> Step {
       Step(words: ["APPLY", expression, "AS", name])
     }
 
-    /// Keeps the rows for which an expression holds.
+    /// A step that keeps only the rows for which `expression` is true.
     public static func filter(_ expression: String) -> Step { Step(words: ["FILTER", expression]) }
 
-    /// Makes one row of all that have the same values of these properties.
+    /// A step that combines all rows with equal values of `properties` into one row. Each reducer adds a computed
+    /// property to that row.
     public static func groupby(_ properties: [String], reduce reducers: [Reducer] = []) -> Step {
       Step(words: ["GROUPBY", "\(properties.count)"] + properties.map(\.asProperty) + reducers.flatMap(\.words))
     }
 
-    /// Sorts the rows, and keeps the first `max`. Without `max` or a later limit, it keeps ten.
+    /// A step that sorts the rows, and keeps the first `max` of them. Without `max` or a later `limit` step, it keeps
+    /// ten rows.
     public static func sortby(_ order: [FTSEARCH.Sortby], max: Int? = nil) -> Step {
       let keys: [String] = order.flatMap { [$0.field.asProperty, $0.direction.rawValue] }
       return Step(words: ["SORTBY", "\(keys.count)"] + keys + (max.map { ["MAX", "\($0)"] } ?? []))
     }
 
-    /// Keeps a range of the rows.
+    /// A step that skips `offset` rows, and keeps at most `count` rows.
     public static func limit(offset: Int = 0, count: Int) -> Step { Step(words: ["LIMIT", "\(offset)", "\(count)"]) }
   }
 
-  /// Computes a property of each group.
+  /// A function that computes one property from all rows of a group, in a `groupby` step.
   public struct Reducer: Hashable, Sendable {
     let words: [String]
 
-    /// Any reducer by its words: `Reducer("QUANTILE", ["@price", "0.5"], as: "median")`.
+    /// Creates any reducer from its function name and arguments:
+    /// `Reducer("QUANTILE", ["@price", "0.5"], as: "median")`.
     public init(_ function: String, _ arguments: [String], as name: String) {
       words = ["REDUCE", function, "\(arguments.count)"] + arguments + ["AS", name]
     }
 
-    /// The number of rows.
+    /// A reducer that counts the rows of each group.
     public static func count(as name: String) -> Reducer { Reducer("COUNT", [], as: name) }
-    /// The number of different values.
+    /// A reducer that counts the distinct values of `property` in each group.
     public static func countDistinct(_ property: String, as name: String) -> Reducer {
       Reducer("COUNT_DISTINCT", [property.asProperty], as: name)
     }
-    /// The sum.
+    /// A reducer that adds up the values of `property` in each group.
     public static func sum(_ property: String, as name: String) -> Reducer {
       Reducer("SUM", [property.asProperty], as: name)
     }
-    /// The least number.
+    /// A reducer that finds the smallest numeric value of `property` in each group.
     public static func min(_ property: String, as name: String) -> Reducer {
       Reducer("MIN", [property.asProperty], as: name)
     }
-    /// The greatest number.
+    /// A reducer that finds the largest numeric value of `property` in each group.
     public static func max(_ property: String, as name: String) -> Reducer {
       Reducer("MAX", [property.asProperty], as: name)
     }
-    /// The mean.
+    /// A reducer that computes the mean of `property` in each group.
     public static func avg(_ property: String, as name: String) -> Reducer {
       Reducer("AVG", [property.asProperty], as: name)
     }
-    /// The different values, as an array.
+    /// A reducer that collects the distinct values of `property` in each group into an array.
     public static func tolist(_ property: String, as name: String) -> Reducer {
       Reducer("TOLIST", [property.asProperty], as: name)
     }
   }
 
-  /// Returns the rows in pages: see ``AggregateRows/cursor``.
+  /// The option that makes an aggregation return its rows in pages. Read the next page with ``AggregateRows/cursor``.
   public struct Cursor: KeyspaceRequestPart, Hashable, Sendable {
     private let count: Int
     private let maxidle: Duration?
 
-    /// `WITHCURSOR COUNT count [MAXIDLE milliseconds]`
+    /// Creates the option `WITHCURSOR COUNT count [MAXIDLE milliseconds]`.
+    ///
+    /// - Parameters:
+    ///   - count: the number of rows in each page.
+    ///   - maxidle: how long the cursor stays open without being read; `nil` for the server's default.
     public init(count: Int = 1000, maxidle: Duration? = nil) { (self.count, self.maxidle) = (count, maxidle) }
 
     package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {

@@ -2,19 +2,20 @@ public import Tern
 
 /// The result of `ftSearch`.
 public struct SearchResults: Hashable, Sendable {
-  /// A key that matches.
+  /// One key that matches the query, with its score and its returned fields.
   public struct Hit: Hashable, Sendable {
-    /// The key.
+    /// The key of the matching hash or JSON document.
     public let key: Bytes
-    /// With `withscores`. More is better.
+    /// The hit's relevance score, where higher is better; `nil` unless the search used `withscores`.
     public let score: Double?
-    /// The fields of the hash, or the document as `$`, or those of `return`; also the distances:
-    /// `hit.fields["distance"]?.double`.
+    /// The returned values, by name: the fields of the hash, or the whole JSON document under the name `$`, or only the
+    /// values that `return` selected. Vector distances are included: `hit.fields["distance"]?.double`.
     public let fields: [String: Reply]
 
-    /// Decodes the JSON document with `JSONValueCoder`.
+    /// Decodes the hit's JSON document with `JSONValueCoder`.
     ///
-    /// - Throws: `notConvertible`, also if the query did not return the document; `newerVersion`.
+    /// - Throws: `notConvertible` if the document cannot be decoded, or if the query did not return it; `newerVersion`
+    ///   if a newer version of the program wrote it.
     public func document<Value: Decodable>(as type: Value.Type = Value.self) throws(TernError) -> Value {
       guard let text: Bytes = fields["$"]?.bytes else {
         throw TernError(
@@ -27,50 +28,50 @@ public struct SearchResults: Hashable, Sendable {
     }
   }
 
-  /// The number of all matches, also beyond the limit.
+  /// The total number of matching keys, including matches beyond the query's limit.
   public let total: Int
-  /// In the order of the query.
+  /// The returned matches, in the order that the query specified.
   public let hits: [Hit]
 }
 
-/// The result of `ftAggregate`, or a page of it.
+/// The result of `ftAggregate`, or one page of that result if the query uses a cursor.
 public struct AggregateRows: Hashable, Sendable {
   /// The properties of each row, by their names: `row["count"]?.integer`.
   public let rows: [[String: Reply]]
-  /// The `cursorId` for `ftCursorRead`; nil after the last page. A cursor stays on the node that has opened it, and is
-  /// lost in a failover.
+  /// The `cursorId` to pass to `ftCursorRead` for the next page; `nil` if there are no more pages. A cursor exists only
+  /// on the node that opened it, and is lost in a failover.
   public let cursor: Int?
 }
 
-/// The result of `ftInfo`.
+/// The definition and statistics of an index, as `ftInfo` returns them.
 public struct SearchIndexInfo: Hashable, Sendable {
-  /// A field of the schema.
+  /// One field of the index's schema.
   public struct Attribute: Hashable, Sendable {
-    /// The field of a hash, or the path in a document.
+    /// The name of the indexed hash field, or the indexed path in a JSON document.
     public let identifier: String
-    /// Its name in queries.
+    /// The name by which queries refer to the field.
     public let name: String
-    /// `TEXT`, `TAG`, `NUMERIC`, `GEO` or `VECTOR`.
+    /// The field's type: `TEXT`, `TAG`, `NUMERIC`, `GEO` or `VECTOR`.
     public let type: String
   }
 
-  /// The index's own name, also if an alias was asked for.
+  /// The index's own name, even if `ftInfo` was called with an alias.
   public let name: String
-  /// The type of its keys.
+  /// Whether the index covers hashes or JSON documents.
   public let on: FTCREATE.On
-  /// The beginnings of its keys.
+  /// The prefixes of the keys that the index covers.
   public let prefixes: [Bytes]
-  /// The schema.
+  /// The fields of the index's schema.
   public let attributes: [Attribute]
-  /// The keys in the index.
+  /// The number of keys in the index.
   public let documentCount: Int
-  /// The share of the keys that the build has visited, from 0 to 1; nil when it is complete.
+  /// The fraction of the keys that the index's build has scanned, from 0 to 1; `nil` once the build is complete.
   public let progress: Double?
-  /// How often a key could not be indexed on this node.
+  /// The number of times that this node failed to index a key.
   public let failureCount: Int
-  /// The reason of the last failure; nil if there was none.
+  /// The reason why indexing a key last failed; `nil` if it has never failed.
   public let lastFailure: String?
-  /// All figures, by the names of `FT.INFO`.
+  /// The complete reply of `FT.INFO`, in which you can look up any other statistic by name.
   public let reply: Reply
 }
 

@@ -1,9 +1,9 @@
 public import Tern
 
 extension TernKeyspace {
-  /// Creates an index of hashes or JSON documents. `FT.CREATE`.
+  /// Creates an index of hashes or JSON documents (`FT.CREATE`).
   ///
-  /// Existing keys are indexed in the background. Without `prefix`, it has all keys of the type.
+  /// Existing keys are indexed in the background. Without `prefix`, the index covers all keys of the type `on`.
   public func ftCreate(
     indexName: some KeyspaceBytes, on: FTCREATE.On = .hash, prefix: [Bytes] = [], filter: String? = nil,
     score: Double? = nil, language: String? = nil, skipinitialscan: Bool = false, stopwords: [String]? = nil,
@@ -15,16 +15,17 @@ extension TernKeyspace {
     try await run(command, fileID: fileID, line: line)
   }
 
-  /// Adds fields to an index. `FT.ALTER`.
+  /// Adds fields to the schema of an existing index (`FT.ALTER`).
   public func ftAlter(
     indexName: some KeyspaceBytes, schema: [FTCREATE.Field], fileID: StaticString = #fileID, line: UInt = #line
   ) async throws {
     try await run(.ftAlter(indexName: indexName, schema: schema), fileID: fileID, line: line)
   }
 
-  /// Finds the documents that match a query; the first ten without `limit`. `FT.SEARCH`.
+  /// Finds the documents that match a query (`FT.SEARCH`). Without `limit`, the result has the first ten matches.
   ///
-  /// A long query continues on a snapshot. It waits for an index that is being built, until the time limit.
+  /// A long query continues on a snapshot, so that it does not block other calls. If the index is still being built,
+  /// the call waits for it, up to the keyspace's time limit.
   public func ftSearch(
     index: some KeyspaceBytes, query: some KeyspaceBytes, dialect: Int = 2, inorder: Bool = false,
     limit: FTSEARCH.Limit? = nil, nocontent: Bool = false, params: [String: any SearchParameter] = [:],
@@ -39,9 +40,10 @@ extension TernKeyspace {
     return try await run(command, fileID: fileID, line: line)
   }
 
-  /// Groups, computes and sorts values of the documents that match a query. `FT.AGGREGATE`.
+  /// Groups, computes and sorts values of the documents that match a query (`FT.AGGREGATE`).
   ///
-  /// A long query continues on a snapshot. It waits for an index that is being built, until the time limit.
+  /// A long query continues on a snapshot, so that it does not block other calls. If the index is still being built,
+  /// the call waits for it, up to the keyspace's time limit.
   public func ftAggregate(
     index: some KeyspaceBytes, query: some KeyspaceBytes, dialect: Int = 2, inorder: Bool = false,
     load: [FTSEARCH.Field] = [], params: [String: any SearchParameter] = [:], slop: Int? = nil,

@@ -67,8 +67,8 @@ struct RankedSearch<Value: SearchableRecord>: Sendable {
   /// nil while they are being built.
   func indexes(in db: borrowing Reader) throws(TernError) -> (ordered: IndexView, reader: IndexReader)? {
     let ordered: IndexView = try records.indexes(in: db)
-    guard let (index, place) = schema.index(in: db.database.engine) else { throw records.noIndexes }
-    guard ordered.progress == nil, let reader: IndexReader = IndexReader(index, root: place.root, keys: place.reader),
+    guard let (index, access) = schema.index(in: db.database.engine) else { throw records.noIndexes }
+    guard ordered.progress == nil, let reader: IndexReader = IndexReader(index, root: access.root, keys: access.reader),
       reader.isBuilt
     else {
       return nil

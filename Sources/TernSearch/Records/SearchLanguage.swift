@@ -1,12 +1,14 @@
-/// A language whose words a search finds in all of their forms. It is stored as its name.
+/// The language of indexed text, which lets a search find a word in all of its grammatical forms. A language is stored
+/// as its name.
 ///
-/// English and Chinese are built in. The others need Snowball's libstemmer. Japanese and Korean are found in any
-/// language.
+/// English and Chinese are built in. The other languages need Snowball's libstemmer. Japanese and Korean text is
+/// searchable whichever language you choose.
 public struct SearchLanguage: RawRepresentable, Codable, Hashable, Sendable {
-  /// The name, as for `LANGUAGE` of `FT.CREATE`.
+  /// The language's name, as the `LANGUAGE` option of `FT.CREATE` accepts it.
   public let rawValue: String
 
-  /// In a record, an unknown name stands for the language of its type.
+  /// Creates a language from its name. If a record has an unknown language name, Tern uses the language of the record's
+  /// type instead.
   public init(rawValue: String) { self.rawValue = rawValue }
 
   /// English.

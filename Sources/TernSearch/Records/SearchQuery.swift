@@ -1,8 +1,8 @@
 public import Tern
 internal import TernQueryLanguage
 
-/// A search by words or by a vector, for the closures of `read` and `write`, snapshots and custom commands:
-/// `db.best(10, of: Article.search("tern"))`. Elsewhere, begin with the collection's `search` or `nearest`.
+/// A search by words or by a vector, for use in the closures of `read` and `write`, on snapshots and in custom
+/// commands: `db.best(10, of: Article.search("tern"))`. Elsewhere, call `search` or `nearest` on the collection.
 public struct SearchQuery<Value: SearchableRecord>: @unchecked Sendable {
   /// Without fields, all are searched. Key paths are immutable.
   var text: (search: TextSearch, fields: [AnyKeyPath])?
@@ -10,19 +10,21 @@ public struct SearchQuery<Value: SearchableRecord>: @unchecked Sendable {
   var condition: RecordCondition<Value>?
   var skipsUnreadable: Bool = false
 
-  /// The records that also meet this condition. It applies before the best ones are chosen. Give it an index: without
-  /// one, each record that the search considers is decoded.
+  /// Narrows the search to the records that also meet a condition. The condition is applied before the best records are
+  /// chosen. Declare an index for the condition: without an index, every record that the search considers must be
+  /// decoded.
   public func `where`(_ other: RecordCondition<Value>) -> SearchQuery {
     SearchQuery(
       text: text, nearest: nearest, condition: condition.map { $0 && other } ?? other, skipsUnreadable: skipsUnreadable)
   }
 
-  /// Leaves out the records that this instance cannot read, instead of throwing an error.
+  /// Returns a search that leaves out the records that this instance cannot read, instead of throwing an error.
   public func skippingUnreadable() -> SearchQuery {
     SearchQuery(text: text, nearest: nearest, condition: condition, skipsUnreadable: true)
   }
 
-  /// The same records, nearest first. See ``SearchableRecord/nearest(_:to:efRuntime:)``.
+  /// Returns a search that ranks this search's records by the distance of their `field` from `vector`, nearest first.
+  /// See ``SearchableRecord/nearest(_:to:efRuntime:)``.
   public func nearest(_ field: KeyPath<Value, some SearchableVector>, to vector: [Float], efRuntime: Int? = nil)
     -> SearchQuery
   {
@@ -31,15 +33,15 @@ public struct SearchQuery<Value: SearchableRecord>: @unchecked Sendable {
 }
 
 extension SearchableRecord {
-  /// The records with the words of a text, by their BM25 scores. Nothing in the text is syntax, so it can come straight
-  /// from a user. A text without words finds nothing.
+  /// Returns a search for the records that contain the words of `text`, ranked by their BM25 scores. The text is never
+  /// parsed as query syntax, so it can come straight from a user. A text without words finds nothing.
   ///
   /// - Parameters:
-  ///   - text: at most 4096 bytes, and 128 different words.
-  ///   - fields: some of the text fields; by default all.
-  ///   - completesLastWord: the last word also matches those that begin with it, for a search while the user types.
-  ///   - typos: a word also matches those that differ in so many characters, from 0 to 3, but in at most one of four.
-  ///     This reads all words of the index.
+  ///   - text: the words to find; at most 4096 bytes and 128 different words.
+  ///   - fields: the text fields to search; by default all of them.
+  ///   - completesLastWord: if true, the last word also matches as a prefix, for searching while the user types.
+  ///   - typos: the number of characters, from 0 to 3, in which a matching word may differ. At most one typo is allowed
+  ///     for every four characters of a word. A search with typos reads all words of the index.
   public static func search(
     _ text: String, in fields: [PartialKeyPath<Self>] = [], matching: WordMatching = .allWords,
     completesLastWord: Bool = false,
@@ -49,9 +51,11 @@ extension SearchableRecord {
       text: (TextSearch(text: text, matching: matching, completesLastWord: completesLastWord, typos: typos), fields))
   }
 
-  /// The records that have a vector in this field, nearest first.
+  /// Returns a search for the records that have a vector in `field`, ranked by their distance from `vector`, nearest
+  /// first.
   ///
-  /// - Parameter efRuntime: replaces that of ``VectorAlgorithm/hnsw(m:efConstruction:efRuntime:)``.
+  /// - Parameter efRuntime: the number of candidates that this query considers. It overrides the value given to
+  ///   ``VectorAlgorithm/hnsw(m:efConstruction:efRuntime:)``.
   public static func nearest(_ field: KeyPath<Self, some SearchableVector>, to vector: [Float], efRuntime: Int? = nil)
     -> SearchQuery<Self>
   {
@@ -59,38 +63,40 @@ extension SearchableRecord {
   }
 }
 
-/// The best records of a search, the best first.
+/// The best records that a search found, with the best match first.
 public struct SearchHits<Value: SearchableRecord>: RandomAccessCollection, Sendable {
-  /// A record with its rank.
+  /// A record that a search found, with its text score and its vector distance.
   public struct Hit: Sendable {
-    /// The record.
+    /// The record that matched.
     public let record: Value
-    /// How well its words match. More is better; 0 if the query has no text. Only scores of the same query can be
-    /// compared.
+    /// How well the record's words match the search text, where higher is better; 0 if the query has no text. Scores
+    /// are comparable only within one query.
     public let score: Double
-    /// By the field's ``VectorMetric``; nil if the query has no vector.
+    /// The distance between the record's vector and the query's vector, measured by the field's ``VectorMetric``; `nil`
+    /// if the query has no vector.
     public let distance: Double?
   }
 
   let hits: [Hit]
-  /// The number of all records that match a text, also beyond these; nil if the query has a vector.
+  /// The total number of records that match the search text, including matches that were not returned; `nil` if the
+  /// query has a vector.
   public let total: Int?
 
-  /// The records without their ranks.
+  /// The records of the hits, in order, without their scores and distances.
   public var records: [Value] { hits.map(\.record) }
-  /// 0.
+  /// The position of the first hit, which is always 0.
   public var startIndex: Int { 0 }
-  /// The number of hits.
+  /// The position after the last hit, which equals the number of hits.
   public var endIndex: Int { hits.count }
-  /// One hit. Traps if the position is out of range, like an array.
+  /// The hit at `position`. Like an array, this traps if the position is out of range.
   public subscript(position: Int) -> Hit { hits[position] }
 }
 
 extension Reader {
-  /// The best records of a search.
+  /// Runs a search, and returns up to `count` records, best first, after skipping the `offset` best records.
   ///
-  /// - Throws: `invalidQuery`; `noIndex` if this node has not declared the collection; `loading` while its indexes are
-  ///   being built.
+  /// - Throws: `invalidQuery` if the search is invalid; `noIndex` if this node has not declared the collection;
+  ///   `loading` while the collection's indexes are being built.
   public borrowing func best<Value>(_ count: Int, of query: SearchQuery<Value>, skipping offset: Int = 0) throws
     -> SearchHits<Value>
   {
@@ -104,7 +110,11 @@ extension Reader {
 }
 
 extension Writer {
-  /// As in a `Reader`. It sees what the closure has written so far.
+  /// Runs a search, and returns up to `count` records, best first, after skipping the `offset` best records. The search
+  /// sees what the transaction has written so far.
+  ///
+  /// - Throws: `invalidQuery` if the search is invalid; `noIndex` if this node has not declared the collection;
+  ///   `loading` while the collection's indexes are being built.
   public borrowing func best<Value>(_ count: Int, of query: SearchQuery<Value>, skipping offset: Int = 0) throws
     -> SearchHits<Value>
   {

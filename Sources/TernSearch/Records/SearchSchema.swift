@@ -109,7 +109,7 @@ struct SearchSchema<Value: SearchableRecord>: RecordSearchFields, @unchecked Sen
   }
 
   /// nil if the engine has not declared it.
-  func index(in engine: Engine) -> (index: SearchIndex, place: DerivedAccess)? {
+  func index(in engine: Engine) -> (index: SearchIndex, access: DerivedAccess)? {
     for (number, follower) in engine.derived.followers.enumerated() {
       guard let index: SearchIndex = follower as? SearchIndex, case .program(let reader) = index.definition.source,
         type(of: reader) == RecordReader<Value>.self

@@ -1,7 +1,7 @@
 public import Tern
 internal import TernVectors
 
-/// A record whose collection also finds it by words and by nearest vectors.
+/// A record that its collection can also find by full-text search and by nearest-vector search.
 ///
 /// ```swift
 /// struct Article: SearchableRecord {
@@ -11,33 +11,34 @@ internal import TernVectors
 /// }
 /// ```
 ///
-/// `collection(_:)` declares the fields along with the other indexes. Each node builds its own index, which is neither
-/// saved nor visible to Redis clients.
+/// `collection(_:)` declares the search fields along with the record's other indexes. Each node builds its own search
+/// index, which is neither saved to disk nor visible to Redis clients.
 public protocol SearchableRecord: Record, _SearchedRecord {
-  /// The fields, made with ``text(_:weight:stems:)`` and ``vector(_:dimension:metric:algorithm:)``; at most 64.
-  /// `language` adds the language.
+  /// The record's searchable fields; at most 64. Create them with ``text(_:weight:stems:)`` and
+  /// ``vector(_:dimension:metric:algorithm:)``. Add a `language` entry if the texts are not in English.
   static var searchFields: [SearchField<Self>] { get }
 }
 
 extension SearchableRecord {
-  /// A property with words. Case and the accents of Latin and Greek letters do not matter, and the most common English
-  /// words are left out.
+  /// Declares a property as a full-text field. Searches ignore case and the accents of Latin and Greek letters, and the
+  /// most common English words are not indexed.
   ///
   /// - Parameters:
-  ///   - weight: multiplies the scores of its words.
-  ///   - stems: a word also matches its other forms: `running` finds `runs`.
+  ///   - weight: the factor by which the scores of this field's words are multiplied.
+  ///   - stems: if true, a word also matches its other grammatical forms: `running` finds `runs`.
   public static func text(_ field: KeyPath<Self, some SearchableText>, weight: Double = 1, stems: Bool = true)
     -> SearchField<Self>
   {
     SearchField(path: field, content: .text(weight: weight, stems: stems) { $0[keyPath: field].searchableTexts })
   }
 
-  /// A property with a vector. A record in which it is nil or empty has none.
+  /// Declares a property as a vector field. A record in which the property is `nil` or empty has no vector.
   ///
-  /// A write from Swift throws `notEncodable` if the vector has another length, or numbers that are not finite. If such
-  /// a record is stored already, as after a change of the dimension, it counts as having no vector.
+  /// A write from Swift throws `notEncodable` if the vector's length differs from `dimension`, or if a component is not
+  /// finite. If such a record is already stored, for example after you change the dimension, it counts as having no
+  /// vector.
   ///
-  /// - Parameter dimension: from 1 to 32768.
+  /// - Parameter dimension: the number of components in each vector, from 1 to 32768.
   public static func vector(
     _ field: KeyPath<Self, some SearchableVector>, dimension: Int, metric: VectorMetric = .cosine,
     algorithm: VectorAlgorithm = .flat
@@ -50,24 +51,26 @@ extension SearchableRecord {
     return SearchField(path: field, content: .vector(layout) { $0[keyPath: field].searchableVector })
   }
 
-  /// The language of the texts, if it is not English. Without its library, the collection's searches throw
-  /// `configuration`.
+  /// Declares the language of the record's text fields, which is otherwise English. If the language needs libstemmer
+  /// and that library is missing, the collection's searches throw `configuration`.
   ///
-  /// Stems are taken without the accents, so a few forms are missed. The stop words stay English.
+  /// Words are stemmed after their accents are removed, so a search misses a few word forms. The stop words are English
+  /// in every language.
   public static func language(_ language: SearchLanguage) -> SearchField<Self> {
     SearchField(path: \Self.self, content: .language(language))
   }
 
-  /// A property with the language of each record. A search takes its words to be of each language in turn.
+  /// Declares a property that holds the language of each record. A search interprets its words in each language in
+  /// turn.
   public static func language(_ field: KeyPath<Self, SearchLanguage>) -> SearchField<Self> {
     SearchField(path: field, content: .languageField { $0[keyPath: field] })
   }
 
-  /// For the collection.
+  /// The schema from which the collection builds its search index. Tern uses this property internally.
   public static var _searchFields: any Sendable { SearchSchema<Self>() }
 }
 
-/// One of a record type's ``SearchableRecord/searchFields``.
+/// A text field, a vector field or a language, as an element of a record type's ``SearchableRecord/searchFields``.
 public struct SearchField<Value>: @unchecked Sendable {
   enum Content {
     case text(weight: Double, stems: Bool, (Value) -> [String])
@@ -81,44 +84,44 @@ public struct SearchField<Value>: @unchecked Sendable {
   let content: Content
 }
 
-/// The type of a text field: `String`, or an optional, an array or a set of it.
+/// A type that a text field can have: `String`, or an optional, an array or a set of strings.
 public protocol SearchableText {
   /// The texts whose words are indexed.
   var searchableTexts: [String] { get }
 }
 
-/// The type of a vector field: `[Float]`, or an optional of it.
+/// A type that a vector field can have: `[Float]` or `[Float]?`.
 public protocol SearchableVector {
-  /// Empty if there is no vector.
+  /// The vector to index; empty if the value has no vector.
   var searchableVector: [Float] { get }
 }
 
 extension String: SearchableText {
-  /// The text itself.
+  /// The texts to index, which consist of this string alone.
   public var searchableTexts: [String] { [self] }
 }
 
 extension Optional: SearchableText where Wrapped: SearchableText {
-  /// None for nil.
+  /// The wrapped value's texts to index; empty if the optional is `nil`.
   public var searchableTexts: [String] { self?.searchableTexts ?? [] }
 }
 
 extension Array: SearchableText where Element: SearchableText {
-  /// Those of all elements.
+  /// The texts to index from all elements of the array, in order.
   public var searchableTexts: [String] { flatMap(\.searchableTexts) }
 }
 
 extension Set: SearchableText where Element: SearchableText {
-  /// Those of all elements, sorted.
+  /// The texts to index from all elements of the set, sorted.
   public var searchableTexts: [String] { flatMap(\.searchableTexts).sorted() }
 }
 
 extension [Float]: SearchableVector {
-  /// The array itself.
+  /// The vector to index, which is this array.
   public var searchableVector: [Float] { self }
 }
 
 extension Optional: SearchableVector where Wrapped: SearchableVector {
-  /// Empty for nil.
+  /// The wrapped value's vector; empty if the optional is `nil`.
   public var searchableVector: [Float] { self?.searchableVector ?? [] }
 }

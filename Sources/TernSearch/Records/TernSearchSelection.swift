@@ -1,8 +1,9 @@
 public import Tern
 
 extension TernRecords where Value: SearchableRecord {
-  /// The records with the words of a text, by their BM25 scores. Nothing in the text is syntax. See
-  /// ``SearchableRecord/search(_:in:matching:completesLastWord:typos:)``.
+  /// Returns a search for the records that contain the words of `text`, ranked by their BM25 scores. The text is never
+  /// parsed as query syntax. ``SearchableRecord/search(_:in:matching:completesLastWord:typos:)`` describes the
+  /// parameters.
   public func search(
     _ text: String, in fields: [PartialKeyPath<Value>] = [], matching: WordMatching = .allWords,
     completesLastWord: Bool = false, typos: Int = 0
@@ -12,7 +13,8 @@ extension TernRecords where Value: SearchableRecord {
     return TernSearchSelection(base: base, consistency: consistency)
   }
 
-  /// The records that have a vector in this field, nearest first. See ``SearchableRecord/nearest(_:to:efRuntime:)``.
+  /// Returns a search for the records that have a vector in `field`, ranked by their distance from `vector`, nearest
+  /// first. See ``SearchableRecord/nearest(_:to:efRuntime:)``.
   public func nearest(
     _ field: KeyPath<Value, some SearchableVector>, to vector: [Float], efRuntime: Int? = nil
   ) -> TernSearchSelection<Value> {
@@ -22,24 +24,26 @@ extension TernRecords where Value: SearchableRecord {
 
 /// A search of `TernRecords`. Nothing is read until ``best(_:skipping:fileID:line:)`` asks for the result.
 ///
-/// It reads a snapshot, so it delays nobody else, and ends when its task is cancelled. It never gets a partial answer.
+/// The search reads a snapshot, so it does not block other calls, and it ends when its task is cancelled. It never
+/// returns a partial result.
 public struct TernSearchSelection<Value: SearchableRecord>: Sendable {
   fileprivate let base: SearchSelection<Value>
   fileprivate let consistency: ReadConsistency
 
-  /// The same search for the `db` of a closure, or for a snapshot.
+  /// This search as a query that you can run with the `db` of a closure, or on a snapshot.
   public var query: SearchQuery<Value> { base.query }
 
-  /// See ``SearchQuery/where(_:)``.
+  /// Narrows the search to the records that also meet `condition`. See ``SearchQuery/where(_:)``.
   public func `where`(_ condition: RecordCondition<Value>) -> TernSearchSelection {
     TernSearchSelection(base: base.where(condition), consistency: consistency)
   }
 
-  /// See ``SearchQuery/skippingUnreadable()``.
+  /// Returns a search that leaves out the records that this instance cannot read, instead of throwing an error.
   public func skippingUnreadable() -> TernSearchSelection {
     TernSearchSelection(base: base.skippingUnreadable(), consistency: consistency)
   }
 
+  /// Returns a search that ranks this search's records by the distance of their `field` from `vector`, nearest first.
   /// See ``SearchQuery/nearest(_:to:efRuntime:)``.
   public func nearest(
     _ field: KeyPath<Value, some SearchableVector>, to vector: [Float], efRuntime: Int? = nil
@@ -47,10 +51,12 @@ public struct TernSearchSelection<Value: SearchableRecord>: Sendable {
     TernSearchSelection(base: base.nearest(field, to: vector, efRuntime: efRuntime), consistency: consistency)
   }
 
-  /// Up to `count` records, the best first. Equally good ones have the same order on every instance.
+  /// Runs the search, and returns up to `count` records, best first. Records that rank equally have the same order on
+  /// every instance.
   ///
-  /// - Parameter offset: the number of better ones to leave out.
-  /// - Throws: as a query of records.
+  /// - Parameter offset: the number of best records to skip.
+  /// - Throws: the errors of any query of records, such as `invalidQuery`, or `notConvertible` for an unreadable
+  ///   record.
   public func best(
     _ count: Int, skipping offset: Int = 0, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> SearchHits<Value> {

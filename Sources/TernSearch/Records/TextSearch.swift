@@ -1,11 +1,12 @@
 internal import Tern
 internal import TernQueryLanguage
 
-/// Which words of a search text a record must have.
+/// Whether a record must contain all words of a search text, or only one of them.
 public enum WordMatching: Hashable, Sendable {
-  /// Each of them, in any of the fields.
+  /// A record must contain every word of the search text. Each word may be in any of the searched fields.
   case allWords
-  /// At least one. Records with more of them, or with rarer ones, come first.
+  /// A record must contain at least one word of the search text. Records with more of the words, or with rarer words,
+  /// come first.
   case anyWord
 }
 
@@ -74,7 +75,7 @@ extension String {
         case 0xE2 where bytes[i + 1] == 0x80 && bytes[i + 2] & 0xFE != 0x8C: 3
         default: 0
         }
-      for place in i..<i + count { bytes[place] = UInt8(ascii: " ") }
+      for position in i..<i + count { bytes[position] = UInt8(ascii: " ") }
     }
     return bytes
   }

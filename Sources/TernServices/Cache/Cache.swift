@@ -1,9 +1,10 @@
 public import Tern
 
-/// Values that are expensive to compute, and that all instances share: ``Services/cache(_:of:lifetime:refresh:)``
-/// returns it.
+/// A cache of values that are expensive to compute, shared by all instances. Create it with
+/// ``Services/cache(_:of:lifetime:refresh:)``.
 ///
-/// A value is computed by one task at a time in the whole cluster, and is not kept if it was invalidated meanwhile.
+/// Only one task in the whole cluster computes a given value at a time. A value that is invalidated during its
+/// computation is not stored.
 public struct Cache<Value: Codable & Sendable>: Sendable {
   private typealias Outcome = CacheFlights<Value>.Outcome
 
@@ -24,21 +25,23 @@ public struct Cache<Value: Codable & Sendable>: Sendable {
     misses = Tally("cache.misses", [("cache", "\(name)")])
   }
 
-  /// The value at `key`. If there is none, one task in the cluster computes it, and all others wait for the result.
+  /// Returns the cached value for `key`. If there is none, one task in the cluster computes the value, and all other
+  /// callers wait for the result.
   ///
   /// A call that begins after an invalidation has returned on this instance never gets the result of an earlier
   /// computation.
   ///
-  /// Reads this instance's own data: on a follower, an invalidation takes effect a few milliseconds later. On a
-  /// `RedisClusterKeyspace`, each call asks the server.
+  /// The call reads this instance's own data, so on a follower an invalidation takes effect a few milliseconds late. On
+  /// a `RedisClusterKeyspace`, each call asks the server.
   ///
   /// - Parameters:
-  ///   - key: any bytes.
-  ///   - tags: what the value depends on, for ``invalidate(tag:)``.
-  ///   - compute: continues if the task that waits for it is cancelled, as others may also be waiting. In an actor, it
-  ///     may use the actor's state through `self`.
-  /// - Throws: errors of `compute`, in all tasks that wait on this instance, while another instance tries next. Errors
-  ///   of a command.
+  ///   - key: identifies the value within this cache; any bytes.
+  ///   - tags: names for the data that the value depends on. ``invalidate(tag:)`` invalidates all values with a tag.
+  ///   - compute: computes the value. It keeps running if the calling task is cancelled, because other tasks may also
+  ///     be waiting for it. In an actor, it may use the actor's state through `self`.
+  /// - Throws: an error of `compute`, which every waiting task on this instance receives, while a task that waits on
+  ///   another instance tries the computation next; a `TernError` if the request fails, such as `unavailable` while
+  ///   there is no leader.
   public func value(
     for key: some KeyspaceBytes, tags: [String] = [],
     @_inheritActorContext compute: @escaping @Sendable () async throws -> Value
@@ -72,12 +75,14 @@ public struct Cache<Value: Codable & Sendable>: Sendable {
     }
   }
 
-  /// Removes the value at `key`, so that the next request computes it. One that is being computed is not kept.
+  /// Removes the value for `key`, so that the next request computes it again. If the value is being computed right now,
+  /// that result is not stored.
   public func remove(_ key: some KeyspaceBytes) async throws {
     _ = try await services.run(EmptyCache(cache: name, key: Bytes(key)))
   }
 
-  /// Invalidates all values with this tag, including those that are being computed. O(1), however many there are.
+  /// Invalidates all values with this tag, including values that are being computed. This takes constant time, however
+  /// many values have the tag.
   public func invalidate(tag: String) async throws {
     let command = InvalidateTag(
       cache: name, tag: ModuleKeys.inner(Bytes(tag)), lifetime: Int(lifetime.wholeMilliseconds))
@@ -86,7 +91,7 @@ public struct Cache<Value: Codable & Sendable>: Sendable {
 }
 
 extension Services {
-  /// A cache that all instances share.
+  /// Returns a cache that all instances share.
   ///
   /// ```swift
   /// let prices = services.cache("prices", of: Price.self, lifetime: .seconds(60))
@@ -94,10 +99,10 @@ extension Services {
   /// ```
   ///
   /// - Parameters:
-  ///   - name: any bytes.
-  ///   - lifetime: how long a value is used.
-  ///   - refresh: how long before it expires a value in use is computed again in the background; by default a fifth of
-  ///     `lifetime`.
+  ///   - name: identifies the cache; any bytes.
+  ///   - lifetime: how long a computed value stays valid.
+  ///   - refresh: the period before a value's expiry in which a request for the value starts a new computation in the
+  ///     background; by default a fifth of `lifetime`.
   public func cache<Value: Codable & Sendable>(
     _ name: some KeyspaceBytes, of type: Value.Type, lifetime: Duration, refresh: Duration? = nil
   ) -> Cache<Value> {

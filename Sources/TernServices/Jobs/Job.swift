@@ -1,6 +1,7 @@
 public import Tern
 
-/// Work to be done later by any instance: its data, and the settings of its queue.
+/// Work that any instance may do later. A value holds the job's data, and the type's static properties configure its
+/// queue.
 ///
 /// ```swift
 /// struct Mail: Job {
@@ -9,46 +10,50 @@ public import Tern
 /// }
 /// ```
 ///
-/// ``Services/jobs(_:)`` returns its queue, and `db.enqueue(Mail(…))` adds a job as part of a transaction.
+/// ``Services/jobs(_:)`` returns the queue of a job type, and `db.enqueue(Mail(…))` adds a job as part of a
+/// transaction.
 public protocol Job: Codable, Sendable, _CheckedJobDeclarations {
-  /// The queue's name, by default the type's. The keyspace contains it, so keep it when you rename the type. A second
-  /// type with the same default name is refused: its calls and its worker throw `configuration`.
+  /// The name of the job's queue; by default the name of the type. The stored keys contain this name, so keep it when
+  /// you rename the type. If a second type has the same default name, that type's calls and its worker throw
+  /// `configuration`.
   static var queue: String { get }
-  /// How often a job is tried, and when. ``JobRetries/init(attempts:first:longest:)`` has the defaults. An `Int` is the
+  /// How many times a job is attempted, and the pauses between the attempts.
+  /// ``JobRetries/init(attempts:first:longest:)`` shows the defaults. You may also declare an `Int`, which is the
   /// number of attempts after the first: with `static let retries = 1`, a job is tried twice.
   static var retries: JobRetries { get }
-  /// How many run at once on all instances together; `nil`, the default, means no limit. It may be declared as an
-  /// `Int`.
+  /// The maximum number of jobs of this type that run at once on all instances together. The default, `nil`, means no
+  /// limit. You may declare this property as an `Int`.
   static var limit: Int? { get }
 }
 
 extension Job {
-  /// The type's name.
+  /// The default name of the queue, which is the name of the job's type.
   public static var queue: String { DefaultNameProbe.name(of: Self.self) }
-  /// Ten attempts within about ten minutes, unless the type declares a number of retries.
+  /// The default retry policy: ten attempts within about ten minutes, unless the type declares `retries` as an `Int`.
   public static var retries: JobRetries { retriesDeclaredAsInt ?? JobRetries() }
-  /// No limit, unless the type declares one as an `Int`.
+  /// The default limit on concurrently running jobs: none, unless the type declares `limit` as an `Int`.
   public static var limit: Int? { limitDeclaredAsInt }
 }
 
-/// When a failed job is tried again: the pauses double, and vary by a quarter either way, so that jobs that failed
-/// together do not return together.
+/// The policy for retrying a failed job. The pause doubles after each attempt, and varies by up to 25 % in either
+/// direction, so that jobs that failed together are not retried together.
 public struct JobRetries: Codable, Hashable, Sendable {
-  /// The number of attempts before a job becomes a dead letter. An attempt also counts if its process dies. A job
-  /// whose process keeps dying is given up earlier: at its second death, if that follows right after its start.
+  /// The number of attempts after which a failing job becomes a dead letter. An attempt also counts if the process dies
+  /// during it. Tern gives up earlier on a job whose process keeps dying: as early as the second crash, if that crash
+  /// comes right after the job starts.
   public var attempts: Int
-  /// The first pause, in milliseconds.
+  /// The pause before the first retry, in milliseconds.
   public var first: Int
-  /// The longest pause, in milliseconds.
+  /// The longest pause between two attempts, in milliseconds, before the variation of 25 % is applied.
   public var longest: Int
   /// Optional, so that the encoding of other rules stays as earlier releases know it.
   private var countsCancellation: Bool?
 
-  /// The work is never started a second time. If it throws, is cancelled by a shutdown, or loses its process or its
-  /// lease, it becomes a dead letter. That includes a process that dies just before the start, so the work may not
-  /// start at all.
+  /// A policy that never starts a job a second time. If the job throws, is cancelled by a shutdown, or loses its
+  /// process or its lease, it becomes a dead letter. This also happens if the process dies just before the job starts,
+  /// so the job may not start at all.
   ///
-  /// `JobRetries(attempts: 1)` differs in one case: there, work that a shutdown cancels returns to the queue.
+  /// `JobRetries(attempts: 1)` differs in one case: it returns a job that a shutdown cancels to the queue.
   public static var atMostOnce: JobRetries {
     var retries: JobRetries = JobRetries(attempts: 1)
     retries.countsCancellation = true
@@ -58,7 +63,12 @@ public struct JobRetries: Codable, Hashable, Sendable {
   /// Whether an attempt that its worker cancels returns to the queue without being counted.
   var returnsCancelledAttempts: Bool { countsCancellation != true }
 
-  /// Creates a rule.
+  /// Creates a retry policy.
+  ///
+  /// - Parameters:
+  ///   - attempts: the total number of attempts, including the first; at least 1.
+  ///   - first: the pause before the first retry.
+  ///   - longest: the limit up to which the pause doubles.
   public init(attempts: Int = 10, first: Duration = .seconds(1), longest: Duration = .seconds(3600)) {
     self.attempts = max(1, attempts)
     self.first = max(0, Int(first.wholeMilliseconds))
@@ -89,11 +99,11 @@ public struct JobRetries: Codable, Hashable, Sendable {
 /// }
 /// ```
 public struct JobTicket: Codable, Hashable, Sendable {
-  /// The queue's name.
+  /// The name of the job's queue.
   public let queue: Bytes
   /// The job's number in its queue.
   public let id: Int
-  /// From 1.
+  /// The number of this attempt at the job; the first attempt is 1.
   public let attempt: Int
   package let worker: Bytes
 
@@ -105,9 +115,9 @@ public struct JobTicket: Codable, Hashable, Sendable {
   }
 }
 
-/// An error after which a job is not tried again: it becomes a dead letter at once.
+/// An error that a job's handler throws to prevent retries. The job becomes a dead letter at once.
 public struct PermanentFailure: Error, CustomStringConvertible {
-  /// The reason, which is stored with the job.
+  /// The reason for the failure, which is stored with the dead letter.
   public let description: String
   /// Creates an error with this reason.
   public init(_ description: String) { self.description = description }

@@ -47,18 +47,19 @@ package struct ReportJob: RunsWhenMemoryIsFull {
   }
 }
 
-/// How many jobs a queue has.
+/// The number of jobs in each state in one queue.
 public struct JobCounts: Codable, Hashable, Sendable {
-  /// Ready to run, including some that were cancelled a moment ago.
+  /// The number of jobs that are ready to run. It may include jobs that were cancelled a moment ago.
   public var waiting = 0
-  /// To be run later: because of their delay, after a failure, or after the death of their worker.
+  /// The number of jobs that will run later, because they were enqueued with a delay, because an attempt failed, or
+  /// because their worker died.
   public var delayed = 0
-  /// On all instances.
+  /// The number of jobs that are running, on all instances together.
   public var running = 0
-  /// Given up, and kept until they are revived or cancelled.
+  /// The number of dead letters: jobs that Tern has given up on, and keeps until they are revived or cancelled.
   public var dead = 0
 
-  /// Creates counts.
+  /// Creates a value with the given numbers of jobs.
   public init(waiting: Int = 0, delayed: Int = 0, running: Int = 0, dead: Int = 0) {
     (self.waiting, self.delayed, self.running, self.dead) = (waiting, delayed, running, dead)
   }
@@ -86,13 +87,13 @@ package struct CountJobs: CustomCommand {
 
 /// The state of a job.
 public enum JobState: Codable, Hashable, Sendable {
-  /// It is ready to run.
+  /// The job is ready to run, and waits for a worker.
   case waiting
-  /// It runs later.
+  /// The job will run later, after its delay or the pause before a retry.
   case delayed
-  /// A worker runs it. `progress` is what its code reported last.
+  /// A worker is running the job. `progress` is the text that the job's handler last reported, if any.
   case running(progress: String?)
-  /// It was given up after this error.
+  /// The job is a dead letter: Tern gave up on it after `error`.
   case dead(error: String)
 }
 
@@ -190,7 +191,7 @@ package struct ReviveJob: CustomCommand {
     var notes = try db.notes(of: id, keys)
     notes.attempts = 0
     try db.hset(keys.notes, field: id, value: notes.text)
-    try db.lineUp(id, notes.priority, keys)
+    try db.addToWaiting(id, notes.priority, keys)
     return true
   }
 }

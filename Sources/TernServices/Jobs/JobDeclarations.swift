@@ -3,33 +3,36 @@ public import Tern
 // Makes `static let limit = 2` work, and a setting of an unusable type an error. CommandDeclarations.swift in the
 // module Tern explains how.
 
-/// The settings of a ``Job``, with the types that the program gave them.
+/// Captures the settings of a ``Job`` with the types that the program declared for them. Do not use this protocol
+/// directly.
 public protocol _JobDeclarations: _MustBeString, _MustBeIntOrJobRetries, _MustBeIntOrOptionalInt {
-  /// The type of `queue`.
+  /// The type with which the job declares its static `queue`.
   associatedtype _Queue = String
-  /// The type of `retries`.
+  /// The type with which the job declares its static `retries`.
   associatedtype _Retries = JobRetries
-  /// The type of `limit`.
+  /// The type with which the job declares its static `limit`.
   associatedtype _Limit = Int?
 
-  /// As declared.
+  /// The job's `queue` setting, with the type that the program declared.
   static var queue: _Queue { get }
-  /// As declared.
+  /// The job's `retries` setting, with the type that the program declared.
   static var retries: _Retries { get }
-  /// As declared.
+  /// The job's `limit` setting, with the type that the program declared.
   static var limit: _Limit { get }
 }
 
-/// Rejects settings of a job that have an unusable type.
+/// Makes the compiler reject a job whose `queue`, `retries` or `limit` has an unusable type.
 public protocol _CheckedJobDeclarations: _JobDeclarations, _JobNearMisses, _JobFunctions
 where _Queue: _MustBeString, _Retries: _MustBeIntOrJobRetries, _Limit: _MustBeIntOrOptionalInt {}
 
-/// Named for the compiler's error message.
+/// Marks the types that a job's `retries` may have. The protocol's name explains the mistake in the compiler's error
+/// message.
 public protocol _MustBeIntOrJobRetries {}
 extension Int: _MustBeIntOrJobRetries {}
 extension JobRetries: _MustBeIntOrJobRetries {}
 
-/// Named for the compiler's error message.
+/// Marks the types that a job's `limit` may have. The protocol's name explains the mistake in the compiler's error
+/// message.
 public protocol _MustBeIntOrOptionalInt {}
 extension Int: _MustBeIntOrOptionalInt {}
 extension Int?: _MustBeIntOrOptionalInt {}
@@ -42,63 +45,64 @@ extension _JobDeclarations {
   static var limitDeclaredAsInt: Int? { _Limit.self == Int.self ? limit as? Int : nil }
 }
 
-/// The types of properties that look like settings of a ``Job``: see NearMiss.swift in the module Tern.
+/// Detects instance properties that have the name of a static setting of a ``Job``, so that Tern can warn about them.
+/// NearMiss.swift in the module Tern explains the technique.
 public protocol _JobNearMisses {
-  /// The type of an instance's `queue`.
+  /// The type of the job's instance property `queue`; `Never` if it has no such property.
   associatedtype _InstanceQueue = Never
-  /// The type of an instance's `retries`.
+  /// The type of the job's instance property `retries`; `Never` if it has no such property.
   associatedtype _InstanceRetries = Never
-  /// The type of an instance's `limit`.
+  /// The type of the job's instance property `limit`; `Never` if it has no such property.
   associatedtype _InstanceLimit = Never
 
-  /// Never called.
+  /// Matches an instance property named `queue`, so that the compiler infers its type. Tern never reads it.
   @_disfavoredOverload var queue: _InstanceQueue { get throws }
-  /// Never called.
+  /// Matches an instance property named `retries`, so that the compiler infers its type. Tern never reads it.
   @_disfavoredOverload var retries: _InstanceRetries { get throws }
-  /// Never called.
+  /// Matches an instance property named `limit`, so that the compiler infers its type. Tern never reads it.
   @_disfavoredOverload var limit: _InstanceLimit { get throws }
 }
 
 extension _JobNearMisses {
-  /// A placeholder.
+  /// Satisfies the requirement for a job without an instance property `queue`. It always throws.
   @_implements(_JobNearMisses,queue)
   public var _instanceQueue: _InstanceQueue { get throws { throw NearMiss() } }
-  /// A placeholder.
+  /// Satisfies the requirement for a job without an instance property `retries`. It always throws.
   @_implements(_JobNearMisses,retries)
   public var _instanceRetries: _InstanceRetries { get throws { throw NearMiss() } }
-  /// A placeholder.
+  /// Satisfies the requirement for a job without an instance property `limit`. It always throws.
   @_implements(_JobNearMisses,limit)
   public var _instanceLimit: _InstanceLimit { get throws { throw NearMiss() } }
 }
 
-/// The results of functions that look like settings of a ``Job``. One protocol cannot have a function and a property of
-/// one name.
+/// Detects static functions that have the name of a setting of a ``Job``, so that Tern can warn about them. This is a
+/// separate protocol, because one protocol cannot have a function and a property with the same name.
 public protocol _JobFunctions {
-  /// The type of `queue()`.
+  /// The result type of the job's static function `queue()`; `Never` if it has no such function.
   associatedtype _QueueResult: _MustBeString = Never
-  /// The type of `retries()`.
+  /// The result type of the job's static function `retries()`; `Never` if it has no such function.
   associatedtype _RetriesResult: _MustBeIntOrJobRetries = Never
-  /// The type of `limit()`.
+  /// The result type of the job's static function `limit()`; `Never` if it has no such function.
   associatedtype _LimitResult: _MustBeIntOrOptionalInt = Never
 
-  /// Never called.
+  /// Matches a static function named `queue`, so that the compiler infers its result type. Tern never calls it.
   @_disfavoredOverload static func queue() throws -> _QueueResult
-  /// Never called.
+  /// Matches a static function named `retries`, so that the compiler infers its result type. Tern never calls it.
   @_disfavoredOverload static func retries() throws -> _RetriesResult
-  /// Never called.
+  /// Matches a static function named `limit`, so that the compiler infers its result type. Tern never calls it.
   @_disfavoredOverload static func limit() throws -> _LimitResult
 }
 
 extension Never: _MustBeIntOrJobRetries, _MustBeIntOrOptionalInt {}
 
 extension _JobFunctions {
-  /// A placeholder.
+  /// Satisfies the requirement for a job without a static function `queue()`. It always throws.
   @_implements(_JobFunctions,queue())
   public static func _queueFunction() throws -> _QueueResult { throw NearMiss() }
-  /// A placeholder.
+  /// Satisfies the requirement for a job without a static function `retries()`. It always throws.
   @_implements(_JobFunctions,retries())
   public static func _retriesFunction() throws -> _RetriesResult { throw NearMiss() }
-  /// A placeholder.
+  /// Satisfies the requirement for a job without a static function `limit()`. It always throws.
   @_implements(_JobFunctions,limit())
   public static func _limitFunction() throws -> _LimitResult { throw NearMiss() }
 }

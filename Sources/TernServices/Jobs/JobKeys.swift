@@ -10,14 +10,15 @@ package import Tern
 /// | `waiting:PRIORITY` | a list of numbers, for each priority that has any |
 /// | `priorities` | a sorted set of these priorities, the greatest first |
 /// | `delayed` | a sorted set: number by the time when it is due |
-/// | `workers` | a hash, only of workers with jobs: worker → a number that grows with every report, and the lease in milliseconds |
+/// | `workers` | a hash, only of workers with jobs: worker → a count that each report raises, and the lease in ms |
 /// | `running:WORKER` | a hash: number → attempt |
 /// | `notes` | a hash, only of jobs that have any: `attempts priority unique-name` |
 /// | `unique` | a hash: unique name → number |
 /// | `progress`, `errors` | hashes: number → text |
 /// | `dead` | a sorted set: number by the time when it was given up |
-/// | `suspects` | a hash: number → the worker that got it as a suspect, or nothing. The field `all` stands for every job, and counts the deaths. |
-/// | | Its fields `history:NUMBER` have a `SuspectHistory`. |
+/// | `suspects` | a hash: number → the worker that got it as a suspect, or nothing. |
+/// | | The field `all` stands for every job, and counts the deaths. |
+/// | | The fields `history:NUMBER` hold a `SuspectHistory`. |
 /// | `cancelled` | a hash: number → the worker whose handler has yet to end |
 /// | `paused` | exists while no job may start |
 /// | `slot` | of a recurring task: the last slot, in milliseconds since 1970 |
@@ -53,7 +54,7 @@ package struct JobKeys: Sendable {
 
   var isRecurring: Bool { queue.starts(with: TickSchedule.queue.utf8) }
   /// Changes of these wake the workers.
-  var watched: [Bytes] { [priorities, delayed, paused, cancelled] }
+  var observed: [Bytes] { [priorities, delayed, paused, cancelled] }
 
   /// For ACL rules: the main keys. All others end with the queue's name, too.
   var all: [Bytes] { [number, data, priorities, delayed, workers, notes, unique, progress, errors, dead] }

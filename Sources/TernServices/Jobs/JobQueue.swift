@@ -6,10 +6,10 @@ internal import Tern
   public import Foundation
 #endif
 
-/// The queue of one type of jobs: ``Services/jobs(_:)`` returns it.
+/// The queue for one type of job. Get it from ``Services/jobs(_:)``.
 ///
-/// Every job that was enqueued is run at least once, and by one worker at a time. What a job writes with `db.complete`
-/// is written exactly once. ``JobRetries/atMostOnce`` is for jobs that must not be repeated.
+/// Every enqueued job runs at least once, and on one worker at a time. The writes of a transaction that calls
+/// `db.complete` are applied exactly once. Use ``JobRetries/atMostOnce`` for jobs that must not be repeated.
 public struct JobQueue<Work: Job>: Sendable {
   let services: Services
   let figures: JobFigures
@@ -33,12 +33,16 @@ public struct JobQueue<Work: Job>: Sendable {
   private var lanes: [Bytes] { isPartitioned ? Lanes.all(of: name) : [name] }
   private func lane(of id: Int) -> Bytes { isPartitioned ? Lanes.name(holding: id, of: name) : name }
 
-  /// Adds a job to the queue. To add it together with other writes, call `db.enqueue(…)` in a transaction. Its
-  /// documentation also explains the parameters.
+  /// Adds a job to the queue. To add a job together with other writes, call `db.enqueue(…)` in a transaction.
   ///
-  /// - Returns: the job's number.
-  /// - Throws: errors of a command. After `outcomeUnknown`, the job may have been added; with `unique`, it is safe to
-  ///   repeat the call.
+  /// - Parameters:
+  ///   - delay: how long the job waits before it may run, measured by the leader's clock.
+  ///   - priority: jobs with a higher priority run first.
+  ///   - unique: a name that prevents duplicates. While a job with this name is waiting or running, the call adds no
+  ///     job, and returns the existing job's number.
+  /// - Returns: the job's number in its queue.
+  /// - Throws: a `TernError` if the request fails, such as `unavailable` while there is no leader. After
+  ///   `outcomeUnknown`, the job may have been added; with `unique`, it is safe to repeat the call.
   @discardableResult
   public func enqueue(_ job: Work, delay: Duration = .zero, priority: Int = 0, unique: String? = nil) async throws
     -> Int
@@ -52,22 +56,23 @@ public struct JobQueue<Work: Job>: Sendable {
     return id
   }
 
-  /// A service that runs jobs on this instance. Run one on each instance that should work.
+  /// Returns a service that runs this queue's jobs on this instance. Run a worker on each instance that should process
+  /// jobs.
   ///
   /// ```swift
   /// let mail = services.jobs(Mail.self).worker(concurrency: 8) { mail, job in try await send(mail) }
   /// let group = ServiceGroup(services: [node, mail], logger: logger)
   /// ```
   ///
-  /// If `handler` throws, the job is tried again according to ``Job/retries``; after a ``PermanentFailure`` it is not.
-  /// A job that this instance cannot decode waits for one that can, without using an attempt, and becomes a dead letter
-  /// after 24 hours. It is offered again after a quarter of the time that it has waited so far, between 250 ms and a
-  /// minute. The worker logs the reason once a minute.
+  /// If `handler` throws, the job is retried according to ``Job/retries``, unless the error is a ``PermanentFailure``.
+  /// A job that this instance cannot decode waits for an instance that can, without using up an attempt, and becomes a
+  /// dead letter after 24 hours. Such a job is offered again after a quarter of the time that it has waited so far, but
+  /// after at least 250 ms and at most a minute. The worker logs the decoding error once a minute.
   ///
   /// - Parameters:
   ///   - concurrency: how many jobs run at once on this instance.
-  ///   - lease: how long other instances wait before they run the jobs of one that died. It should be longer than a
-  ///     failover.
+  ///   - lease: how long other instances wait before they take over the jobs of an instance that died. It should be
+  ///     longer than a failover.
   ///   - grace: how long running jobs may continue after a graceful shutdown has begun.
   public func worker(
     concurrency: Int = 4, lease: Duration = .seconds(15), grace: Duration = .seconds(15),
@@ -81,10 +86,11 @@ public struct JobQueue<Work: Job>: Sendable {
     return JobWorker(queue: self, settings: settings, grace: grace, handler: handler)
   }
 
-  /// Like ``worker(concurrency:lease:grace:_:)``, with a limit on the time of each attempt.
+  /// Returns a service that runs this queue's jobs on this instance, with a time limit for each attempt.
+  /// ``worker(concurrency:lease:grace:_:)`` describes the other parameters.
   ///
-  /// After `timeLimit`, the task of `handler` is cancelled and the attempt fails. If `handler` has not ended one
-  /// `lease` later, the job becomes a dead letter, and the worker stops waiting for it.
+  /// After `timeLimit`, the task of `handler` is cancelled and the attempt fails. If `handler` has still not returned
+  /// one `lease` later, the job becomes a dead letter, and the worker stops waiting for the handler.
   public func worker(
     concurrency: Int = 4, lease: Duration = .seconds(15), grace: Duration = .seconds(15), timeLimit: Duration,
     _ handler: @escaping @Sendable (Work, JobContext) async throws -> Void
@@ -97,16 +103,17 @@ public struct JobQueue<Work: Job>: Sendable {
   /// Keeps the workers of all instances from starting jobs until ``resume()``. Running jobs continue, and jobs can
   /// still be added.
   ///
-  /// - Throws: errors of a command; `unknownCommand` while an earlier release of Tern leads.
+  /// - Throws: `unknownCommand` while the leader runs an earlier release of Tern; a `TernError` if the request fails,
+  ///   such as `unavailable` while there is no leader.
   public func pause() async throws { _ = try await services.run(PauseJobs(queue: name)) }
 
-  /// Ends a ``pause()``.
+  /// Lets the workers of all instances start jobs again after ``pause()``.
   public func resume() async throws { _ = try await services.run(ResumeJobs(queue: name)) }
 
-  /// Whether the queue is paused.
+  /// Returns whether the queue is paused.
   public func isPaused() async throws -> Bool { try await services.run(FindPause(queue: name)) }
 
-  /// How many jobs there are. O(workers).
+  /// Returns the number of jobs in each state. This takes time in proportion to the number of workers.
   public func counts() async throws -> JobCounts {
     try await lanes.concurrentMap { try await services.run(CountJobs(queue: $0)) }.reduce(into: JobCounts()) {
       sum, counts in
@@ -117,7 +124,7 @@ public struct JobQueue<Work: Job>: Sendable {
     }
   }
 
-  /// The state of a job; `nil` if it is finished, was cancelled, or never existed.
+  /// Returns the state of a job, or `nil` if the job has finished, was cancelled, or never existed.
   public func state(of id: Int) async throws -> JobState? {
     try await services.run(FindJob(queue: lane(of: id), id: id))
   }
@@ -126,30 +133,32 @@ public struct JobQueue<Work: Job>: Sendable {
   @discardableResult
   public func cancel(_ id: Int) async throws -> Bool { try await services.run(CancelJob(queue: lane(of: id), id: id)) }
 
-  /// Removes a job even if it is running, so a part of its work may be done. Returns false if it does not exist.
+  /// Removes a job even if it is running, in which case part of its work may already be done. Returns false if the job
+  /// does not exist.
   ///
-  /// The task of a running job is cancelled within three seconds, and its `db.complete` throws from now on. It counts
-  /// for ``Job/limit`` until it ends, for one lease at most.
+  /// The task of a running job is cancelled within three seconds, and its `db.complete` throws from now on. The job
+  /// counts towards ``Job/limit`` until its task ends, but for one lease at most.
   ///
-  /// - Throws: as ``pause()``.
+  /// - Throws: `unknownCommand` while the leader runs an earlier release of Tern; a `TernError` if the request fails,
+  ///   such as `unavailable` while there is no leader.
   @discardableResult
   public func abort(_ id: Int) async throws -> Bool { try await services.run(AbortJob(queue: lane(of: id), id: id)) }
 
-  /// A job that was given up.
+  /// A job that Tern has given up on. It is kept until it is revived or cancelled.
   public struct DeadLetter: Sendable {
-    /// For ``JobQueue/revive(_:)`` and ``JobQueue/cancel(_:)``.
+    /// The job's number in its queue, which you can pass to ``JobQueue/revive(_:)`` or ``JobQueue/cancel(_:)``.
     public let id: Int
-    /// `nil` if it cannot be read as a job of this type.
+    /// The job's data; `nil` if the stored data cannot be decoded as this queue's job type.
     public let job: Work?
-    /// The number of attempts.
+    /// The number of attempts that were made at the job.
     public let attempts: Int
-    /// The last error.
+    /// The text of the error with which the job last failed.
     public let error: String
-    /// When it was given up.
+    /// The time at which the job became a dead letter.
     public let time: Date
   }
 
-  /// The oldest dead letters. They stay until they are revived or cancelled.
+  /// Returns up to `limit` dead letters, oldest first. Dead letters are kept until they are revived or cancelled.
   public func deadLetters(limit: Int = 100) async throws -> [DeadLetter] {
     let found: [[ListDeadJobs.Entry]] = try await lanes.concurrentMap {
       try await services.run(ListDeadJobs(queue: $0, count: limit))
@@ -161,13 +170,14 @@ public struct JobQueue<Work: Job>: Sendable {
     }
   }
 
-  /// Returns a dead letter to the queue, with all its attempts. Returns false if the job is not a dead letter.
+  /// Puts a dead letter back into the queue, and resets its count of attempts. Returns false if the job is not a dead
+  /// letter.
   @discardableResult
   public func revive(_ id: Int) async throws -> Bool { try await services.run(ReviveJob(queue: lane(of: id), id: id)) }
 }
 
 extension Services {
-  /// The queue of a type of jobs.
+  /// Returns the queue for a type of job.
   public func jobs<Work: Job>(_ type: Work.Type) -> JobQueue<Work> {
     let types: TypeRegistry? = try? store.types
     types?.warn(Work.nearMisses)
@@ -179,7 +189,7 @@ extension Services {
 /// One queue's metrics on this instance.
 struct JobFigures: Sendable {
   let enqueued, done, failed, dead, lost, unreadable: Tally
-  let time: Watch
+  let time: DurationMetric
 
   init(_ queue: String) {
     let dimensions = [("queue", queue)]
@@ -189,6 +199,6 @@ struct JobFigures: Sendable {
     dead = Tally("jobs.dead", dimensions)
     lost = Tally("jobs.lost", dimensions)
     unreadable = Tally("jobs.unreadable", dimensions)
-    time = Watch("jobs.duration", dimensions)
+    time = DurationMetric("jobs.duration", dimensions)
   }
 }

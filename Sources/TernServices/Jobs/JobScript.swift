@@ -12,16 +12,17 @@ private let helpers: String = """
   local operation, prefix, queue = word(), word(), word()
   local function key(kind) return prefix .. kind .. ':' .. queue end
   local function running(worker)
-    return key('running:' .. string.gsub(worker, '[^!-$&-9;-~]', function(c) return string.format('%%%02X', \
-  string.byte(c)) end))
+    return key('running:' .. string.gsub(worker, '[^!-$&-9;-~]', function(c)
+      return string.format('%%%02X', string.byte(c))
+    end))
   end
-  local data, priorities, delayed, workers, dead = key('data'), key('priorities'), key('delayed'), key('workers'), \
-  key('dead')
+  local data, priorities, delayed, workers, dead =
+    key('data'), key('priorities'), key('delayed'), key('workers'), key('dead')
   local noted, unique, errors = key('notes'), key('unique'), key('errors')
   local suspects, cancelled, paused = key('suspects'), key('cancelled'), key('paused')
 
-  -- Redis never undoes a script, so a missing right must show before the first write. Each command has the number of \
-  its arguments.
+  -- Redis never undoes a script, so a missing right must show before the first write.
+  -- Each command has the number of its arguments.
   local function refusalOf(commands)
     for name, count in string.gmatch(commands, '(%u+)(%d)') do
       if not redis.acl_check_cmd(name, unpack({data, '0', '0'}, 1, tonumber(count))) then
@@ -31,16 +32,20 @@ private let helpers: String = """
   end
   local function notesOf(id)
     local attempts, priority, space, name = string.match(call('HGET', noted, id) or '', '^([^ ]*) ([^ ]*)( ?)(.*)$')
-    return {attempts = tonumber(attempts or '') or 0, priority = tonumber(priority or '') and priority or '0', unique \
-  = space == ' ' and name}
+    return {
+      attempts = tonumber(attempts or '') or 0,
+      priority = tonumber(priority or '') and priority or '0',
+      unique = space == ' ' and name
+    }
   end
   local function setNotes(id, notes)
-    call('HSET', noted, id, text(notes.attempts) .. ' ' .. notes.priority .. (notes.unique and ' ' .. notes.unique or \
-  ''))
+    call('HSET', noted, id,
+      text(notes.attempts) .. ' ' .. notes.priority .. (notes.unique and ' ' .. notes.unique or ''))
   end
   local function lineUp(id, priority, command)
-    if call(command or 'RPUSH', key('waiting:' .. priority), id) == 1 then call('ZADD', priorities, text(0 - \
-  priority), priority) end
+    if call(command or 'RPUSH', key('waiting:' .. priority), id) == 1 then
+      call('ZADD', priorities, text(0 - priority), priority)
+    end
   end
   local function freeName(id, notes)
     if notes.unique and call('HGET', unique, notes.unique) == id then call('HDEL', unique, notes.unique) end
@@ -57,8 +62,9 @@ private let helpers: String = """
     call('ZADD', dead, text(now), id)
   end
   local function workerOf(id)
-    for _, worker in ipairs(call('HKEYS', workers)) do if call('HEXISTS', running(worker), id) == 1 then return \
-  worker end end
+    for _, worker in ipairs(call('HKEYS', workers)) do
+      if call('HEXISTS', running(worker), id) == 1 then return worker end
+    end
   end
   local function countRunning()
     local count = 0
@@ -80,10 +86,11 @@ private let syncing: String = """
   end
 
   local function postpone(id, notes, problem, waitMax)
-    local since = math.min(now, tonumber(string.match(call('HGET', errors, id) or '', '^unreadable since (%d+):') or \
-  '') or now)
-    if now - since >= waitMax then return markFailed(id, notes, 'no instance could read it for 24 hours: ' .. \
-  problem) end
+    local since = math.min(now,
+      tonumber(string.match(call('HGET', errors, id) or '', '^unreadable since (%d+):') or '') or now)
+    if now - since >= waitMax then
+      return markFailed(id, notes, 'no instance could read it for 24 hours: ' .. problem)
+    end
     call('HSET', errors, id, 'unreadable since ' .. text(since) .. ': ' .. problem)
     call('ZADD', delayed, text(now + math.min(math.max(250, math.floor((now - since) / 4)), 60000)), id)
   end
@@ -123,8 +130,9 @@ private let syncing: String = """
   local function suspectAllSlots(deathsMax)
     local deaths = math.min(tonumber(call('HGET', suspects, 'all') or '') or 0, deathsMax - 1) + 1
     call('HSET', suspects, 'all', text(deaths))
-    if deaths == deathsMax and call('EXISTS', paused) == 0 then hasPaused = call('HSET', paused, 'deaths', \
-  text(deaths)) end
+    if deaths == deathsMax and call('EXISTS', paused) == 0 then
+      hasPaused = call('HSET', paused, 'deaths', text(deaths))
+    end
   end
 
   local function takeAway(attempts, first, longest, isRecurring)
@@ -151,8 +159,8 @@ private let syncing: String = """
         call('HSET', suspects, id, '')
         setNotes(id, notes)
         local share = (id % 1009 * 619 + attempt * 257) % 1009 / 1009
-        local pause = attempt == 1 and 0 or math.min(longest, first * 2 ^ math.min(attempt - 2, 60)) * (0.75 + share \
-  / 2)
+        local pause = attempt == 1 and 0
+          or math.min(longest, first * 2 ^ math.min(attempt - 2, 60)) * (0.75 + share / 2)
         call('ZADD', delayed, text(now + math.floor(pause)), id)
       end
     end
@@ -243,8 +251,9 @@ private let syncing: String = """
       while at < #ARGV do known[word()] = true end
       for _, id in ipairs(assigned(worker)) do
         local payload = not known[id] and call('HGET', data, id)
-        if payload then jobs[#jobs + 1] = {id, call('HGET', running(worker), id), payload, call('HGET', suspects, id) \
-  == worker} end
+        if payload then
+          jobs[#jobs + 1] = {id, call('HGET', running(worker), id), payload, call('HGET', suspects, id) == worker}
+        end
       end
     end
     local hasSuspect, ended = false, {}
@@ -271,8 +280,10 @@ private let syncing: String = """
 
 private let operations: String = """
   local needs = {
-    add = 'HSET3 RPUSH2 ZADD3', revive = 'HGET2 HSET3 RPUSH2 ZADD3', cancel = 'HGET2 HDEL2', abort = 'HGET2 HDEL2 \
-  HSET3 ZREM2',
+    add = 'HSET3 RPUSH2 ZADD3',
+    revive = 'HGET2 HSET3 RPUSH2 ZADD3',
+    cancel = 'HGET2 HDEL2',
+    abort = 'HGET2 HDEL2 HSET3 ZREM2',
     sync = 'HGET2 HSET3 HDEL2 HKEYS1 HLEN1 LPUSH2 RPUSH2 LPOP1 ZADD3 ZREM2 ZRANGE3 ZRANGEBYSCORE3 EXISTS1 DEL1'}
   local refusal = refusalOf(needs[operation] or '')
   if refusal then return refusal end
@@ -293,8 +304,9 @@ private let operations: String = """
   end
   if operation == 'count' then
     local waiting = 0
-    for _, priority in ipairs(call('ZRANGE', priorities, 0, -1)) do waiting = waiting + call('LLEN', key('waiting:' \
-  .. priority)) end
+    for _, priority in ipairs(call('ZRANGE', priorities, 0, -1)) do
+      waiting = waiting + call('LLEN', key('waiting:' .. priority))
+    end
     return {waiting, call('ZCARD', delayed), countRunning(), call('ZCARD', dead)}
   end
   if operation == 'dead' then
@@ -302,8 +314,9 @@ private let operations: String = """
     for _, id in ipairs(count > 0 and call('ZRANGE', dead, 0, count - 1) or {}) do
       local payload = call('HGET', data, id)
       if payload then
-        letters[#letters + 1] = {id, payload, notesOf(id).attempts, call('HGET', errors, id) or '', \
-  tonumber(call('ZSCORE', dead, id))}
+        letters[#letters + 1] = {
+          id, payload, notesOf(id).attempts, call('HGET', errors, id) or '', tonumber(call('ZSCORE', dead, id))
+        }
       end
     end
     return letters
@@ -380,7 +393,7 @@ extension SyncJobs: ScriptedCommand {
   package func output(of reply: Reply) -> Answer {
     var answer: Answer = Answer(isForgotten: reply[0].integer == 1)
     guard !answer.isForgotten else { return answer }
-    func ids(_ place: Int) -> [Int] { reply[place].elements?.compactMap(\.integer) ?? [] }
+    func ids(_ position: Int) -> [Int] { reply[position].elements?.compactMap(\.integer) ?? [] }
     answer.news = News(
       isListed: reply[3].integer == 1, hasSuspect: reply[4].integer == 1, cancelled: ids(5).sorted(), suspected: ids(6),
       givenUp: ids(7))

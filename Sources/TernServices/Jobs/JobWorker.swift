@@ -1,7 +1,8 @@
 public import ServiceLifecycle
 internal import Tern
 
-/// Runs the jobs of one queue on this instance: ``JobQueue/worker(concurrency:lease:grace:_:)`` returns it.
+/// A service that runs the jobs of one queue on this instance. Create it with
+/// ``JobQueue/worker(concurrency:lease:grace:_:)``.
 public struct JobWorker<Work: Job>: Service {
   var queue: JobQueue<Work>
   var settings: WorkerMachine.Settings
@@ -10,7 +11,7 @@ public struct JobWorker<Work: Job>: Service {
   var timeLimit: Duration?
 
   /// Runs jobs until the service shuts down. Running jobs then have a grace period, after which they are cancelled and
-  /// returned to the queue. If the task is cancelled, this happens at once.
+  /// returned to the queue. If the task that calls this method is cancelled, there is no grace period.
   ///
   /// - Throws: `configuration` if the job's type cannot be used.
   public func run() async throws {
@@ -32,9 +33,9 @@ public struct JobWorker<Work: Job>: Service {
     return worker
   }
 
-  /// - Parameter place: nil for a queue that is not partitioned
-  func run(_ place: WorkerLane?, _ bell: Bell, _ order: StopOrder) async {
-    let run = WorkerRun(self, place, bell)
+  /// - Parameter assignment: the lane to take jobs from; nil for a queue that is not partitioned
+  func run(_ assignment: WorkerLane?, _ bell: Bell, _ order: StopOrder) async {
+    let run = WorkerRun(self, assignment, bell)
     let (ended, end): (AsyncStream<Void>, AsyncStream<Void>.Continuation) = AsyncStream.makeStream()
     // In tasks of their own, which can still return the jobs after this one is cancelled.
     let loop: Task<Void, Never> = OwnThreads.start {
@@ -114,18 +115,20 @@ public struct JobWorker<Work: Job>: Service {
 
 /// The context of one attempt at a job.
 public struct JobContext: Sendable {
-  /// For commands that complete the job in the same transaction as its writes: `db.complete`.
+  /// Identifies this attempt. Pass the ticket to `db.complete` to complete the job in the same transaction as its
+  /// writes.
   public let ticket: JobTicket
   let services: Services
 
   /// The job's number in its queue.
   public var id: Int { ticket.id }
-  /// From 1.
+  /// The number of this attempt at the job; the first attempt is 1.
   public var attempt: Int { ticket.attempt }
 
   /// Stores the job's progress, which ``JobQueue/state(of:)`` returns.
   ///
-  /// - Throws: `jobLost`; errors of a command.
+  /// - Throws: `jobLost` if the job no longer belongs to this worker; a `TernError` if the request fails, such as
+  ///   `unavailable` while there is no leader.
   public func report(_ progress: String) async throws {
     guard try await services.run(ReportJob(job: ticket, progress: Bytes(progress))) else {
       throw TernError(

@@ -19,10 +19,10 @@ final class LaneBoard: Sendable {
   private struct State {
     var lanes: [Lane]
     var free: Int
-    var line: [Int] = []
+    var waitingLanes: [Int] = []
     var isHeld: Bool = false
 
-    var next: Int? { free > 0 && !isHeld ? line.first { !lanes[$0].isAsking } : nil }
+    var next: Int? { free > 0 && !isHeld ? waitingLanes.first { !lanes[$0].isAsking } : nil }
 
     mutating func hold(_ count: Int, in lane: Int) {
       free += lanes[lane].held - count
@@ -34,7 +34,7 @@ final class LaneBoard: Sendable {
 
   init(lanes: Int, room: Int) { state = Mutex(State(lanes: Array(repeating: Lane(), count: lanes), free: room)) }
 
-  /// Wakes the lane that is next in line afterwards.
+  /// Applies `body` to the state, and then wakes the lane that is next to get room.
   private func change<Value: Sendable>(_ body: (inout State) -> Value) -> Value {
     let (value, bell): (Value, Bell?) = state.withLock { state in
       (body(&state), state.next.flatMap { state.lanes[$0].bell })
@@ -51,7 +51,7 @@ final class LaneBoard: Sendable {
     guard hasJobs || !abandoned.isEmpty else { return nil }
     return change { state in
       state.lanes[lane].hasJobs = state.lanes[lane].hasJobs || hasJobs
-      if hasJobs, !state.line.contains(lane) { state.line.append(lane) }
+      if hasJobs, !state.waitingLanes.contains(lane) { state.waitingLanes.append(lane) }
       if !abandoned.isEmpty { state.lanes[lane].abandoned = abandoned }
       guard state.lanes[lane].bell == nil else { return nil }
       state.lanes[lane].bell = Bell()
@@ -61,16 +61,16 @@ final class LaneBoard: Sendable {
 
   /// What a run may ask for now. It must then call `answered`, with or without a request.
   ///
-  /// - Returns: `isWaiting` if the lane has jobs, but not its turn
-  func turn(of lane: Int, running: Int) -> (room: Int, isWaiting: Bool, abandoned: [OtherWorker]) {
+  /// - Returns: `isWaiting` is true if the lane has jobs, but must wait for room
+  func allowance(of lane: Int, running: Int) -> (room: Int, isWaiting: Bool, abandoned: [OtherWorker]) {
     change { state in
       state.hold(running, in: lane)
       let abandoned: [OtherWorker] = state.lanes[lane].abandoned
       state.lanes[lane].abandoned = []
       guard state.next == lane else { return (0, state.lanes[lane].hasJobs && !state.isHeld, abandoned) }
-      let room: Int = max(1, state.free / state.line.count)
+      let room: Int = max(1, state.free / state.waitingLanes.count)
       state.hold(running + room, in: lane)
-      state.line.removeAll { $0 == lane }
+      state.waitingLanes.removeAll { $0 == lane }
       // Before the request, so that a job which comes meanwhile is not forgotten.
       state.lanes[lane].hasJobs = false
       return (room, false, abandoned)
@@ -92,7 +92,7 @@ final class LaneBoard: Sendable {
   func leaves(_ lane: Int) {
     change { state in
       state.lanes[lane].isAsking = true
-      state.line.removeAll { $0 == lane }
+      state.waitingLanes.removeAll { $0 == lane }
     }
   }
 
@@ -100,7 +100,7 @@ final class LaneBoard: Sendable {
     change { state in
       state.hold(0, in: lane)
       state.lanes[lane] = Lane()
-      state.line.removeAll { $0 == lane }
+      state.waitingLanes.removeAll { $0 == lane }
     }
   }
 }

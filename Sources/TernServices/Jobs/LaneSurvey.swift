@@ -30,38 +30,38 @@ struct LaneSurvey<Work: Job> {
       while !Task.isCancelled, !order.isGiven {
         let isRound: Bool = services.clock.uptime >= nextRound
         if isRound { nextRound = services.clock.uptime + min(.seconds(1), worker.settings.lease / 5) }
-        guard let sights: [LaneStatus] = try? await look(isRound) else {
+        guard let statuses: [LaneStatus] = try? await look(isRound) else {
           try? await services.clock.sleep(for: .milliseconds(50))
           continue
         }
-        for sight in sights {
-          let abandoned: [OtherWorker] = isRound ? abandoned(in: sight) : []
-          guard let bell: Bell = board.note(hasJobs: sight.hasJobs && !isHeld, abandoned: abandoned, in: sight.lane)
+        for status in statuses {
+          let abandoned: [OtherWorker] = isRound ? abandoned(in: status) : []
+          guard let bell: Bell = board.note(hasJobs: status.hasJobs && !isHeld, abandoned: abandoned, in: status.lane)
           else { continue }
-          group.addTask { [worker = worker.inLane(lanes[sight.lane].queue), board] in
-            await worker.run(WorkerLane(board: board, lane: sight.lane), bell, order)
-            board.ended(sight.lane)
+          group.addTask { [worker = worker.inLane(lanes[status.lane].queue), board] in
+            await worker.run(WorkerLane(board: board, lane: status.lane), bell, order)
+            board.ended(status.lane)
           }
         }
       }
     }
   }
 
-  private mutating func abandoned(in sight: LaneStatus) -> [OtherWorker] {
+  private mutating func abandoned(in status: LaneStatus) -> [OtherWorker] {
     let now: Duration = services.clock.uptime
-    leases[sight.lane].forget(allBut: Set(sight.workers.map(\.name)))
-    return sight.workers.filter {
-      leases[sight.lane].isAbandoned($0.name, $0.mark, lease: .milliseconds($0.mark.token), at: now)
+    leases[status.lane].forget(allBut: Set(status.workers.map(\.name)))
+    return status.workers.filter {
+      leases[status.lane].isAbandoned($0.name, $0.mark, lease: .milliseconds($0.mark.token), at: now)
     }
   }
 
   private mutating func look(_ isRound: Bool) async throws -> [LaneStatus] {
-    let sights: [LaneStatus] = try await services.store.withCurrent { [lanes] in
+    let statuses: [LaneStatus] = try await services.store.withCurrent { [lanes] in
       try await $0.survey(lanes, isRound: isRound, changes: &changes)
     }
-    if isRound { workers = sights.flatMap(\.workers) }
-    if !sights.isEmpty { await reviewHold() }
-    return sights
+    if isRound { workers = statuses.flatMap(\.workers) }
+    if !statuses.isEmpty { await reviewHold() }
+    return statuses
   }
 
   /// The lanes are in other slots than the queue's pause, so the leader cannot check it. It is read after them: a job

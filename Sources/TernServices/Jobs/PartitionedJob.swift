@@ -1,8 +1,8 @@
 public import Tern
 internal import TernSharding
 
-/// A job whose queue is spread over the shards of a Redis Cluster. It is stored with its partition, so `db.enqueue` and
-/// `db.complete` can be in one transaction with that partition's records and keys.
+/// A job whose queue is spread over the shards of a Redis Cluster. Each job is stored with its partition, so
+/// `db.enqueue` and `db.complete` can share a transaction with that partition's records and keys.
 ///
 /// ```swift
 /// struct Delivery: PartitionedJob {
@@ -11,10 +11,10 @@ internal import TernSharding
 /// }
 /// ```
 ///
-/// The queue has 120 parts, which workers serve in turn. Order, priorities and unique names hold within a part, and so
-/// within a partition. It cannot have a ``Job/limit``.
+/// The queue has 120 parts, which workers serve in turn. Order, priorities and unique names apply only within a part,
+/// and all jobs of one partition are in the same part. A partitioned job cannot have a ``Job/limit``.
 public protocol PartitionedJob: Job {
-  /// Where the job is stored.
+  /// The partition with whose records and keys the job is stored.
   var partition: Partition { get }
 }
 

@@ -14,7 +14,7 @@ struct QueueLookout {
   /// The longest pause between two looks.
   private(set) var interval: Duration = .milliseconds(250)
 
-  /// - Parameter bell: rings when the queue changes; nil for a lane, which its `LaneSurvey` watches
+  /// - Parameter bell: rings when the queue changes; nil for a lane, which its `LaneSurvey` monitors instead
   init(_ services: Services, _ keys: JobKeys, bell: Bell?) {
     self.services = services
     self.keys = keys
@@ -32,9 +32,9 @@ struct QueueLookout {
     guard let bell else { return QueueStatus() }
     do {
       return try await services.store.withCurrent { store in
-        if changes == nil { changes = try await store.watch(keys.watched) { _ in bell.ring() } }
+        if changes == nil { changes = try await store.observe(keys.observed) { _ in bell.ring() } }
         interval = store.pollInterval
-        return try await store.sight(of: keys, withWorkers: expendability == .needed)
+        return try await store.status(of: keys, withWorkers: expendability == .needed)
       }
     } catch {
       interval = .milliseconds(50)

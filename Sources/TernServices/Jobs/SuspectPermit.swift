@@ -10,7 +10,7 @@ package struct SuspectPermit: Sendable {
   package static let lock: Bytes = "tern:suspect"
   /// For leading tasks, while a long job holds the first.
   static let secondLock: Bytes = "tern:suspect:task"
-  /// After this time, the view of the cluster that led to the turn is too old.
+  /// How long a granted permit stays valid. After this time, the view of the cluster that justified it is too old.
   private static let validity: Duration = .seconds(3)
 
   private enum Phase: Equatable {

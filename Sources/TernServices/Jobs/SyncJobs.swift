@@ -107,7 +107,7 @@ package struct SyncJobs: RunsWhenMemoryIsFull {
   package struct News: Codable, Hashable, Sendable {
     /// Whether the worker has a lease now. It needs none without jobs.
     var isListed: Bool = false
-    /// The worker would get a suspect if it had the turn.
+    /// The worker would get a suspect if it held the `SuspectPermit`.
     var hasSuspect: Bool = false
     /// The worker's jobs that were cancelled.
     var cancelled: [Int] = []
@@ -222,7 +222,7 @@ package struct SyncJobs: RunsWhenMemoryIsFull {
       switch result.ending {
       case .done: break
       case .returned where isSuspect: try db.zadd(keys.delayed, score: Double(db.unixMilliseconds), member: result.id)
-      case .returned: try db.lineUp(result.id, notes.priority, isFirst: true, keys)
+      case .returned: try db.addToWaiting(result.id, notes.priority, isFirst: true, keys)
       case .dead:
         notes.attempts = result.attempt
         try db.markFailed(result.id, notes, result.error ?? "", keys)
@@ -328,7 +328,7 @@ package struct SyncJobs: RunsWhenMemoryIsFull {
     let hasNotes = db.exists(keys.notes)
     for member in ordinary {
       guard let id = member.as(Int.self) else { continue }
-      try db.lineUp(id, hasNotes ? try db.notes(of: id, keys).priority : 0, keys)
+      try db.addToWaiting(id, hasNotes ? try db.notes(of: id, keys).priority : 0, keys)
     }
     if !ordinary.isEmpty { try db.zrem(keys.delayed, members: ordinary) }
     return due.filter(suspects.contains).compactMap { $0.as(Int.self) }

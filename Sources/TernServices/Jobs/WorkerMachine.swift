@@ -18,7 +18,7 @@ package struct WorkerMachine: Sendable {
   /// What is known about the other workers of the queue.
   private struct Others {
     var leases: LeaseTimer
-    /// When the latest answered request for their states was sent. A busy worker must also watch them.
+    /// When the latest answered request for the other workers' states was sent. A busy worker must also monitor them.
     var looked: Duration?
     var abandoned: [OtherWorker] = []
     var caution: CrashCaution = CrashCaution()
@@ -41,7 +41,7 @@ package struct WorkerMachine: Sendable {
   private var isLeaderOlder: Bool = false
   /// The cancelled jobs that this instance's data showed last.
   private var cancelled: [Int] = []
-  package var turn: SuspectPermit = SuspectPermit()
+  package var permit: SuspectPermit = SuspectPermit()
   /// The worker takes no further jobs.
   package var isEnding = false
   /// The queue knows that this worker has ended.
@@ -74,22 +74,22 @@ package struct WorkerMachine: Sendable {
   }
 
   /// How long the worker may sleep if nothing happens.
-  func rest(at now: Duration, afterFailure: Bool) -> Duration {
+  func idlePeriod(at now: Duration, afterFailure: Bool) -> Duration {
     if afterFailure || hasLeft { return interval / 20 }
     return min(nextReportTime.map { $0 - now } ?? .zero, others.caution.holdsJobs ? .milliseconds(100) : interval)
   }
 
-  package mutating func observe(_ sight: QueueStatus, _ expendability: Expendability) {
-    others.caution.observe(expendability, busy: sight.busy.filter { $0.name != worker })
-    // The sight may not be committed, so the leader has to confirm it.
-    if sight.cancelled != cancelled, sight.cancelled.contains(where: { running[$0] != nil }) { others.looked = nil }
-    cancelled = sight.cancelled
-    if sight.isPaused { turn.isWanted = false }
+  package mutating func observe(_ status: QueueStatus, _ expendability: Expendability) {
+    others.caution.observe(expendability, busy: status.busy.filter { $0.name != worker })
+    // The status may not be committed, so the leader has to confirm it.
+    if status.cancelled != cancelled, status.cancelled.contains(where: { running[$0] != nil }) { others.looked = nil }
+    cancelled = status.cancelled
+    if status.isPaused { permit.isWanted = false }
   }
 
-  /// Returns whether to try the lock of suspects now. Tell `turn` the outcome.
-  package mutating func seeksTurn(at now: Duration) -> Bool {
-    !isEnding && !others.caution.isNeeded && running.count < settings.room && turn.seek(at: now)
+  /// Returns whether to try to take the lock of suspects now. The caller reports the outcome to `permit`.
+  package mutating func seeksPermit(at now: Duration) -> Bool {
+    !isEnding && !others.caution.isNeeded && running.count < settings.room && permit.seek(at: now)
   }
 
   /// - Parameter mayHaveJobs: whether the queue may have jobs.
@@ -97,10 +97,10 @@ package struct WorkerMachine: Sendable {
   package mutating func request(at now: Duration, mayHaveJobs: Bool, roomMax: Int = .max) -> SyncJobs? {
     let isDue: Bool = nextReportTime.map { now >= $0 } ?? true
     // Room is kept for the suspect, or a long queue would starve it.
-    let free: Int = max(0, settings.room - running.count - (turn.isSeeking ? 1 : 0))
+    let free: Int = max(0, settings.room - running.count - (permit.isSeeking ? 1 : 0))
     let room = isEnding || others.caution.holdsJobs ? 0 : min(roomMax, free)
-    if turn.isGranted(at: now), isEnding || isLeaderOlder || others.caution.isNeeded { turn.giveUp() }
-    let takesSuspect: Bool = room > 0 && turn.isGranted(at: now)
+    if permit.isGranted(at: now), isEnding || isLeaderOlder || others.caution.isNeeded { permit.giveUp() }
+    let takesSuspect: Bool = room > 0 && permit.isGranted(at: now)
     // A lost answer may have had jobs. Nobody would take them over from a worker that has left.
     let leaves = isEnding && running.isEmpty && !isAnswerLost
     if hasLeft || !isDue && results.isEmpty && !isAnswerLost && !leaves && !takesSuspect && !(mayHaveJobs && room > 0) {
@@ -147,14 +147,14 @@ package struct WorkerMachine: Sendable {
       results.append(JobResult(id: id, attempt: 0, ending: .returned))
     }
     let jobs: [JobDelivery] = answer.jobs.filter { admit($0, at: now) }
-    if request.takesSuspect == true, turn.isGranted(at: now) { turn.giveUp() }
-    if request.wanted > 0 { turn.isWanted = answer.news?.hasSuspect == true }
+    if request.takesSuspect == true, permit.isGranted(at: now) { permit.giveUp() }
+    if request.wanted > 0 { permit.isWanted = answer.news?.hasSuspect == true }
     return jobs
   }
 
-  /// A suspect goes back if it arrives after the end of its turn.
+  /// A suspect is returned to the queue if it arrives after the worker's permit has ended.
   private mutating func admit(_ job: JobDelivery, at now: Duration) -> Bool {
-    guard job.isSuspect != true || turn.admit(job.id, at: now) else {
+    guard job.isSuspect != true || permit.admit(job.id, at: now) else {
       results.append(JobResult(id: job.id, attempt: job.attempt, ending: .returned))
       return false
     }
@@ -182,7 +182,7 @@ package struct WorkerMachine: Sendable {
     guard worker == self.worker, running[result.id] == result.attempt else { return }
     running[result.id] = nil
     results.append(result)
-    turn.ended(result.id)
+    permit.ended(result.id)
   }
 
   /// Continues as a new worker without jobs.
@@ -191,8 +191,8 @@ package struct WorkerMachine: Sendable {
     next.isEnding = isEnding
     // Without jobs to return, it may simply end.
     next.hasLeft = isEnding
-    next.turn = turn
-    next.turn.giveUp()
+    next.permit = permit
+    next.permit.giveUp()
     self = next
   }
 }

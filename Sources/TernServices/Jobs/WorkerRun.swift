@@ -33,17 +33,17 @@ final class WorkerRun<Work: Job>: Sendable {
 
   private let worker: JobWorker<Work>
   private let state: Mutex<State>
-  private let place: WorkerLane?
+  private let assignment: WorkerLane?
   private let bell: Bell
   /// Wakes the task that holds the lock of suspects.
-  private let turnBell: Bell = Bell()
+  private let permitBell: Bell = Bell()
   private let log: WorkerLog
   private let pool: PoolProbe
   private var services: Services { worker.queue.services }
   private var now: Duration { services.clock.uptime }
 
-  init(_ worker: JobWorker<Work>, _ place: WorkerLane?, _ bell: Bell) {
-    self.place = place
+  init(_ worker: JobWorker<Work>, _ assignment: WorkerLane?, _ bell: Bell) {
+    self.assignment = assignment
     self.bell = bell
     self.worker = worker
     log = WorkerLog(worker.queue.services, queue: worker.queue.name)
@@ -77,68 +77,73 @@ final class WorkerRun<Work: Job>: Sendable {
   // MARK: requests
 
   func loop() async {
-    var lookout = QueueLookout(services, JobKeys(worker.queue.name), bell: place == nil ? bell : nil)
+    var lookout = QueueLookout(services, JobKeys(worker.queue.name), bell: assignment == nil ? bell : nil)
     // Grows while requests fail, or get none of the jobs that this instance sees.
     var pause: Duration = .milliseconds(1)
     var busyAt: Duration = now
     while !Task.isCancelled {
-      if state.withLock({ $0.machine.hasLeft && $0.attempts.isEmpty && $0.machine.turn.isIdle }) { return }
-      var sight: QueueStatus = await lookout.look()
+      if state.withLock({ $0.machine.hasLeft && $0.attempts.isEmpty && $0.machine.permit.isIdle }) { return }
+      var status: QueueStatus = await lookout.look()
       giveUp { $0.machine.isLost(at: now) }
-      let room: Int = if let place { turn(in: place, busyAt: &busyAt) } else { sight.isPaused ? 0 : .max }
+      let room: Int =
+        if let assignment { claimRoom(in: assignment, busyAt: &busyAt) } else { status.isPaused ? 0 : .max }
       // A lane is told of its jobs.
-      if place != nil { sight.hasJobs = room > 0 }
+      if assignment != nil { status.hasJobs = room > 0 }
       let outcome: Exchange? =
-        lookout.isPoolStuck ? .failure : await exchange(sight, lookout.expendability, roomMax: room)
-      turnBell.ring()
+        lookout.isPoolStuck ? .failure : await exchange(status, lookout.expendability, roomMax: room)
+      permitBell.ring()
       if outcome == .progress {
         pause = .milliseconds(1)
         // Jobs that end together are reported together.
         await OwnThreads.yield()
         continue
       }
-      let isRefused: Bool = outcome == .failure || outcome == .nothing && sight.hasJobs
+      let isRefused: Bool = outcome == .failure || outcome == .nothing && status.hasJobs
       pause = isRefused ? min(pause * 2, .seconds(1)) : .milliseconds(1)
-      let rest: Duration = state.withLock { $0.machine.rest(at: now, afterFailure: outcome == .failure) }
-      await bell.wait(for: min(isRefused ? pause : lookout.interval, sight.dueIn ?? rest, rest), on: services.clock)
+      let idlePeriod: Duration = state.withLock { $0.machine.idlePeriod(at: now, afterFailure: outcome == .failure) }
+      await bell.wait(
+        for: min(isRefused ? pause : lookout.interval, status.dueIn ?? idlePeriod, idlePeriod), on: services.clock)
     }
     giveUp { _ in true }
   }
 
   /// How many jobs this run may take from its lane. It leaves one that has been empty for a second.
-  private func turn(in place: WorkerLane, busyAt: inout Duration) -> Int {
+  private func claimRoom(in assignment: WorkerLane, busyAt: inout Duration) -> Int {
     let machine: WorkerMachine = state.withLock { $0.machine }
     let running: Int = machine.running.count
-    if machine.isEnding { place.board.leaves(place.lane) }
-    let turn: (room: Int, isWaiting: Bool, abandoned: [OtherWorker]) = place.board.turn(
-      of: place.lane, running: running)
-    if !turn.abandoned.isEmpty { state.withLock { $0.machine.report(abandoned: turn.abandoned) } }
-    if running > 0 || !machine.turn.isIdle || turn.room > 0 || turn.isWaiting || !turn.abandoned.isEmpty {
+    if machine.isEnding { assignment.board.leaves(assignment.lane) }
+    let allowance: (room: Int, isWaiting: Bool, abandoned: [OtherWorker]) = assignment.board.allowance(
+      of: assignment.lane, running: running)
+    if !allowance.abandoned.isEmpty { state.withLock { $0.machine.report(abandoned: allowance.abandoned) } }
+    if running > 0 || !machine.permit.isIdle || allowance.room > 0 || allowance.isWaiting
+      || !allowance.abandoned.isEmpty
+    {
       busyAt = now
     }
     if !machine.isEnding, now > busyAt + .seconds(1) { end(within: .seconds(1)) }
-    return turn.room
+    return allowance.room
   }
 
   /// Returns nil if no request is needed.
-  private func exchange(_ sight: QueueStatus, _ expendability: Expendability, roomMax: Int) async -> Exchange? {
+  private func exchange(_ status: QueueStatus, _ expendability: Expendability, roomMax: Int) async -> Exchange? {
     let sentAt: Duration = now
     let (request, limit): (SyncJobs?, Duration) = state.withLock { state in
-      state.machine.observe(sight, expendability)
+      state.machine.observe(status, expendability)
       let takesJobs: Bool = state.attempts.takesJobs
-      if takesJobs, state.machine.seeksTurn(at: sentAt) { OwnThreads.start { await self.holdTurn() } }
+      if takesJobs, state.machine.seeksPermit(at: sentAt) { OwnThreads.start { await self.holdPermit() } }
       let request: SyncJobs? = state.machine.request(
-        at: sentAt, mayHaveJobs: sight.hasJobs, roomMax: takesJobs ? roomMax : 0)
+        at: sentAt, mayHaveJobs: status.hasJobs, roomMax: takesJobs ? roomMax : 0)
       return (request, state.machine.timeout(at: sentAt))
     }
     var isFull: Bool = false
     defer {
-      if let place {
-        place.board.answered(in: place.lane, running: state.withLock { $0.machine.running.count }, isFull: isFull)
+      if let assignment {
+        assignment.board.answered(
+          in: assignment.lane, running: state.withLock { $0.machine.running.count }, isFull: isFull)
       }
     }
     guard let request else { return nil }
-    if let place { place.board.asks(in: place.lane) }
+    if let assignment { assignment.board.asks(in: assignment.lane) }
     do {
       let answer: SyncJobs.Answer = try await services.run(request, within: limit)
       isFull = request.wanted > 0 && answer.jobs.count >= request.wanted
@@ -176,20 +181,20 @@ final class WorkerRun<Work: Job>: Sendable {
   }
 
   /// Holds the lock of suspects for as long as the machine needs it.
-  private func holdTurn() async {
+  private func holdPermit() async {
     do {
       try await services.withLock(SuspectPermit.lock, lease: worker.settings.lease, waiting: .zero) { _ in
         let expendability: Expendability = await services.expendability()
-        state.withLock { $0.machine.turn.lockTaken(expendability, at: now) }
+        state.withLock { $0.machine.permit.lockTaken(expendability, at: now) }
         bell.ring()
-        while !Task.isCancelled, state.withLock({ $0.machine.turn.needsLock(at: now) }) {
-          await turnBell.wait(for: .seconds(1), on: services.clock)
+        while !Task.isCancelled, state.withLock({ $0.machine.permit.needsLock(at: now) }) {
+          await permitBell.wait(for: .seconds(1), on: services.clock)
         }
       }
     } catch {
       log.requestFailed(error)
     }
-    state.withLock { $0.machine.turn.lockEnded(at: now) }
+    state.withLock { $0.machine.permit.lockEnded(at: now) }
     bell.ring()
   }
 

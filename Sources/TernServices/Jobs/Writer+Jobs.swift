@@ -1,19 +1,20 @@
 public import Tern
 
 extension Writer {
-  /// Adds a job to its queue as part of this transaction: it runs if and only if the transaction is applied.
+  /// Adds a job to its queue as part of this transaction. The job runs if and only if the transaction is applied.
   ///
   /// ```swift
   /// try db.increment("stock:\(item)", by: -1)
   /// try db.enqueue(Mail(to: customer, order: number))
   /// ```
   ///
-  /// O(1), with a delay O(log n).
+  /// This takes O(1) time, or O(log n) for a job with a delay, where n is the number of delayed jobs.
   ///
   /// - Parameters:
-  ///   - delay: measured by the leader's clock.
-  ///   - priority: jobs with a higher one run first.
-  ///   - unique: while a job with this name is waiting or running, no other is added, and this returns its number.
+  ///   - delay: how long the job waits before it may run, measured by the leader's clock.
+  ///   - priority: jobs with a higher priority run first.
+  ///   - unique: a name that prevents duplicates. While a job with this name is waiting or running, the call adds no
+  ///     job, and returns the existing job's number.
   /// - Returns: the job's number in its queue.
   @discardableResult
   public borrowing func enqueue<Work: Job>(
@@ -27,10 +28,11 @@ extension Writer {
       unique: unique.map { Bytes($0) })
   }
 
-  /// Completes a job as part of this transaction, so that the writes in it happen exactly once.
+  /// Completes a job as part of this transaction, so that the transaction's writes happen exactly once.
   ///
-  /// - Throws: `jobLost` if the job has ended, or another worker has it by now. Let the error leave the closure, so
-  ///   that the transaction is undone. For a command of yours, `run` throws an error with the `serverCode` `JOBLOST`.
+  /// - Throws: `jobLost` if the job has ended, or now belongs to another worker. Let the error propagate out of the
+  ///   closure, so that the transaction is undone. If a custom command makes this call, the caller of `run` gets an
+  ///   error with the `serverCode` `JOBLOST`.
   public borrowing func complete(_ job: JobTicket) throws {
     let keys = JobKeys(job.queue)
     let running = keys.running(job.worker)
@@ -63,13 +65,13 @@ extension Writer {
     if delay > 0 {
       try zadd(keys.delayed, score: Double(unixMilliseconds + delay), member: id)
     } else {
-      try lineUp(id, priority, keys)
+      try addToWaiting(id, priority, keys)
     }
     return id
   }
 
   /// - Parameter isFirst: whether it goes before the waiting jobs.
-  borrowing func lineUp(_ id: Int, _ priority: Int, isFirst: Bool = false, _ keys: JobKeys) throws {
+  borrowing func addToWaiting(_ id: Int, _ priority: Int, isFirst: Bool = false, _ keys: JobKeys) throws {
     let list = keys.waiting(priority)
     let count = isFirst ? try lpush(list, elements: [id]) : try rpush(list, elements: [id])
     let score: Double = 0 - Double(priority)

@@ -105,13 +105,13 @@ final class HeldLock: Sendable {
 
   private func beginRenewals() {
     state.withLock { if $0.isHeld { $0.renewals = OwnThreads.start { await self.renew() } } }
-    watchDeadline()
+    monitorDeadline()
   }
 
-  private func watchDeadline() {
+  private func monitorDeadline() {
     let left: Duration = timeLeft
     guard left > .zero else { return lose() }
-    state.withLock { if $0.isHeld { $0.timer = clock.schedule(after: left) { self.watchDeadline() } } }
+    state.withLock { if $0.isHeld { $0.timer = clock.schedule(after: left) { self.monitorDeadline() } } }
   }
 
   private func renew() async {

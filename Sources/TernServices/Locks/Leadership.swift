@@ -1,15 +1,15 @@
 public import ServiceLifecycle
 public import Tern
 
-/// A task that runs on one instance at a time: ``Services/leading(_:lease:_:)`` returns it. Run it as a service on
-/// every instance.
+/// A task that runs on one instance at a time. Create it with ``Services/leading(_:lease:_:)``, and run it as a service
+/// on every instance.
 public struct Leadership: Service {
   let services: Services
   let name: Bytes
   let lease: Duration
   let body: @Sendable (Fence) async throws -> Void
 
-  /// Runs the task whenever this instance leads, until the service is shut down or cancelled.
+  /// Runs the task whenever this instance holds the task's lock, until the service is shut down or cancelled.
   public func run() async throws {
     await StopOrder.serve(services) { order in
       let canceller = BodyCanceller()
@@ -27,11 +27,12 @@ public struct Leadership: Service {
     }
   }
 
-  /// Lets the task start again after it was stopped for crashing its instances, or while it waits for a cluster that
-  /// can lose one. Any instance may call this. The task then counts as innocent.
+  /// Lets a task that is suspected of crashing its instances start again. Tern stops such a task if the crashes
+  /// continue, and otherwise holds it back until the cluster can afford to lose an instance. This method ends both
+  /// states, and clears the task's record of crashes. Any instance may call it.
   ///
   /// - Returns: false if the task was neither stopped nor waiting.
-  /// - Throws: errors of a command.
+  /// - Throws: a `TernError` if the request fails, such as `unavailable` while there is no leader.
   @discardableResult
   public func resume() async throws -> Bool {
     guard let record: LockRecord = try await services.holder(of: name), Suspicion(owner: record.owner).isParked else {
@@ -42,23 +43,26 @@ public struct Leadership: Service {
 }
 
 extension Services {
-  /// A task that runs on one instance of the program at a time. It is cancelled before another instance starts it, even
-  /// if clocks jump or the network is cut. If it returns or throws, it starts again after a second, here or elsewhere.
+  /// Returns a service that runs `body` on one instance of the program at a time. The task is cancelled before another
+  /// instance starts it, even if clocks jump or the network is partitioned. If `body` returns or throws, it starts
+  /// again after a second, on this instance or on another.
   ///
   /// ```swift
   /// let feed = services.leading("price feed") { fence in try await importPrices() }
   /// let group = ServiceGroup(services: [node, feed], logger: logger)
   /// ```
   ///
-  /// The instance whose node leads the cluster is preferred. If it ceases to lead, the task ends there, and starts
-  /// where the next leader is.
+  /// The task preferably runs on the instance whose node leads the cluster. If that node stops leading, the task ends
+  /// there, and starts on the instance of the next leader.
   ///
-  /// If its instance dies, the task may be the cause. It then runs only while the cluster can lose another instance,
-  /// and is stopped if it keeps dying: see ``Leadership/resume()``.
+  /// If an instance dies while it runs the task, Tern suspects the task of causing the crash. The task then runs only
+  /// while the cluster can afford to lose another instance, and Tern stops restarting it if the crashes continue. See
+  /// ``Leadership/resume()``.
   ///
   /// - Parameters:
-  ///   - name: any bytes. It is also the name of a lock, see ``withLock(_:lease:waiting:_:)``.
-  ///   - lease: how long it takes until another instance notices that this one has died.
+  ///   - name: identifies the task; any bytes. The task holds the lock with this name: see
+  ///     ``withLock(_:lease:waiting:_:)``.
+  ///   - lease: how long it takes another instance to notice that the task's instance has died.
   public func leading(
     _ name: some KeyspaceBytes, lease: Duration = .seconds(15), _ body: @escaping @Sendable (Fence) async throws -> Void
   ) -> Leadership {

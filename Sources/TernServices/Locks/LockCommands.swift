@@ -8,7 +8,7 @@ struct LockRecord {
   var owner: Bytes
   /// An abandoned lock expires this long after its lease if nothing takes it. This is much longer than any lease, since
   /// the clock may jump.
-  static let rest: Duration = .seconds(86_400)
+  static let expiryMargin: Duration = .seconds(86_400)
 
   init(token: Int, lease: Int, owner: Bytes) {
     self.token = token
@@ -38,7 +38,7 @@ extension Writer {
   }
 
   borrowing func setLock(_ key: Bytes, _ record: LockRecord) throws(TernError) {
-    try set(key, record.text, expiresIn: .milliseconds(record.lease) + LockRecord.rest)
+    try set(key, record.text, expiresIn: .milliseconds(record.lease) + LockRecord.expiryMargin)
   }
 }
 

@@ -23,7 +23,7 @@ private let script: ServerScript = ServerScript(
     """)
 
 private func start(_ operation: String, _ owner: Bytes) -> ScriptWords {
-  ScriptWords(operation, owner, LockRecord.rest.wholeMilliseconds)
+  ScriptWords(operation, owner, LockRecord.expiryMargin.wholeMilliseconds)
 }
 
 extension TakeLock: ScriptedCommand {

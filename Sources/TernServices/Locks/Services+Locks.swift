@@ -1,22 +1,23 @@
 public import Tern
 
 extension Services {
-  /// Runs `body` while no other task of any instance holds the lock.
+  /// Acquires the named lock, runs `body`, and releases the lock. No other task on any instance holds the lock
+  /// meanwhile.
   ///
-  /// The lock is renewed while `body` runs. If that fails for a whole `lease`, the task of `body` is cancelled, and
-  /// others can take the lock a quarter of a lease later. Clock jumps do not matter. ``Fence`` protects against late
-  /// writes of a suspended process.
+  /// The lock is renewed while `body` runs. If renewals fail for a whole `lease`, the task of `body` is cancelled, and
+  /// other tasks can take the lock a quarter of a lease later. Clock jumps have no effect. Use the ``Fence`` to reject
+  /// late writes from a process that was suspended.
   ///
-  /// Tern's own threads renew and cancel, so `body` may compute or block. They stop renewing when Swift's pool has had
-  /// no free thread for ten minutes.
+  /// Tern renews the lock and cancels the task on its own threads, so `body` may compute for long or block. The
+  /// renewals stop once Swift's thread pool has had no free thread for ten minutes.
   ///
   /// - Parameters:
-  ///   - name: any bytes.
+  ///   - name: identifies the lock; any bytes.
   ///   - lease: how long the lock outlives a process that died. It should be longer than a failover; at least 0.1 s.
   ///   - limit: how long to wait for the lock; by default forever.
   ///   - body: runs on the caller's actor, and may use its state. Mark it `@concurrent` to run it elsewhere.
-  /// - Throws: errors of `body`; `locked` if others held the lock for all of `limit`; `lockLost` if it
-  ///   was lost before `body` ended; `unavailable` if no leader answered; `CancellationError`.
+  /// - Throws: errors of `body`; `locked` if other tasks held the lock for all of `limit`; `lockLost` if the lock was
+  ///   lost before `body` ended; `unavailable` if no leader answered; `CancellationError` if the task was cancelled.
   public nonisolated(nonsending) func withLock<Value: Sendable>(
     _ name: some KeyspaceBytes, lease: Duration = .seconds(15), waiting limit: Duration? = nil,
     _ body: nonisolated(nonsending) (Fence) async throws -> Value
@@ -50,9 +51,9 @@ extension Services {
     return true
   }
 
-  /// Admits code that is suspected of crashing its process: one suspect at a time in the cluster, until the result is
-  /// released. A suspect job keeps its turn until it ends, which may take hours. Once it has survived two trial
-  /// periods, a second lock takes over.
+  /// Admits code that is suspected of crashing its process: one suspect at a time in the cluster, until the returned
+  /// lock is released. A suspect job keeps its permit until it ends, which may take hours. Once that job has survived
+  /// two trial periods, a second lock admits the next suspect.
   ///
   /// - Returns: nil while the cluster needs this instance
   /// - Throws: `locked` during the trial of another suspect
@@ -62,9 +63,9 @@ extension Services {
     do {
       held = try await take(SuspectPermit.lock, .seconds(10), .zero)
     } catch let error as TernError where error.code == .locked {
-      guard let turn: LockRecord = try await holder(of: SuspectPermit.lock) else { throw error }
-      let interval: Duration = Duration.milliseconds(turn.lease).clampedAsLease / HeldLock.renewalsPerLease
-      guard Double(turn.beat) >= Suspicion.trial * 2 / interval else { throw error }
+      guard let permit: LockRecord = try await holder(of: SuspectPermit.lock) else { throw error }
+      let interval: Duration = Duration.milliseconds(permit.lease).clampedAsLease / HeldLock.renewalsPerLease
+      guard Double(permit.beat) >= Suspicion.trial * 2 / interval else { throw error }
       held = try await take(SuspectPermit.secondLock, .seconds(10), .zero)
     }
     if await expendability() != .needed { return held }

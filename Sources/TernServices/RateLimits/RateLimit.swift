@@ -7,7 +7,7 @@ public struct RateLimit: Codable, Hashable, Sendable {
     case bucket
   }
   package let kind: Kind
-  /// How much the window allows, or the bucket holds.
+  /// The number of requests that one window allows, or the capacity of the token bucket.
   public let limit: Int
   /// The window; or how long an empty bucket takes to be full. In milliseconds.
   package let length: Int
@@ -18,25 +18,26 @@ public struct RateLimit: Codable, Hashable, Sendable {
     self.length = Int(min(max(.milliseconds(10), length), .seconds(1 << 32)).wholeMilliseconds)
   }
 
-  /// At most `limit` in any span of time as long as `window`, wherever it begins. It may take a tenth of the window
-  /// longer until there is room again.
+  /// A rule that allows at most `limit` requests in any period of the length `window`. A request may keep counting
+  /// against the limit for up to a tenth of the window longer.
   public static func slidingWindow(_ limit: Int, per window: Duration) -> RateLimit {
     RateLimit(.window, limit, window)
   }
 
-  /// A bucket that is refilled steadily: at most `limit` at once, and `limit` in each `interval` in the long run.
+  /// A token bucket that refills at a steady rate. It allows a burst of up to `limit` requests, and `limit` requests
+  /// per `interval` in the long run.
   public static func tokenBucket(_ limit: Int, refilledIn interval: Duration) -> RateLimit {
     RateLimit(.bucket, limit, interval)
   }
 }
 
-/// Whether a request is allowed, and the figures for the client.
+/// A rate limiter's decision on one request, with the remaining quota and the waiting times to report to the client.
 public struct RateDecision: Codable, Hashable, Sendable {
   /// Whether the request is allowed.
   public let isAllowed: Bool
-  /// The rule's limit.
+  /// The number of requests that the rule allows in one window, or the capacity of its token bucket.
   public let limit: Int
-  /// How much is left of the limit.
+  /// How much of the limit the client has left after this request.
   public let remaining: Int
   /// When the client has its whole limit again, in milliseconds from now.
   package let reset: Int
@@ -45,7 +46,7 @@ public struct RateDecision: Codable, Hashable, Sendable {
 
   /// How long until the client has its whole limit again.
   public var resetsIn: Duration { .milliseconds(reset) }
-  /// How long until the same request would be allowed; zero if it is.
+  /// How long until the same request would be allowed; zero if the request was allowed.
   public var retryIn: Duration { .milliseconds(retry) }
 
   /// The usual HTTP headers: `RateLimit-Limit`, `RateLimit-Remaining` and `RateLimit-Reset`, and for a refusal

@@ -1,10 +1,10 @@
 public import Tern
 
-/// Limits how often clients may do something, across all instances: ``Services/rateLimiter(_:_:)`` returns it.
+/// Limits how often each client may do something, across all instances. Create it with ``Services/rateLimiter(_:_:)``.
 public struct RateLimiter: Sendable {
   let services: Services
   let name: Bytes
-  /// The limit.
+  /// The rule that this limiter applies to each client.
   public let rule: RateLimit
   private let allowed: Tally
   private let refused: Tally
@@ -19,12 +19,12 @@ public struct RateLimiter: Sendable {
 
   /// Checks whether a request is allowed, and counts it if so. Refused requests do not count.
   ///
-  /// This does not wait for a quorum: a failover may forget what was counted in its last moments.
+  /// The call does not wait for a quorum, so a failover may lose the requests that were counted just before it.
   ///
   /// - Parameters:
-  ///   - client: any bytes: an address, a user, an API key.
-  ///   - cost: how much the request counts; 0 only checks.
-  /// - Throws: errors of a command.
+  ///   - client: identifies the client; any bytes, such as an address, a user name or an API key.
+  ///   - cost: how much of the limit the request uses; 0 only checks the limit.
+  /// - Throws: a `TernError` if the request fails, such as `unavailable` while there is no leader.
   public func take(_ client: some KeyspaceBytes, cost: Int = 1) async throws -> RateDecision {
     let decision = try await services.run(
       TakeRate(limiter: name, client: Bytes(client), rule: rule, cost: cost), durability: .async)
@@ -34,7 +34,7 @@ public struct RateLimiter: Sendable {
 }
 
 extension Services {
-  /// A limit for each client, across all instances.
+  /// Returns a rate limiter that applies `rule` to each client separately, across all instances.
   ///
   /// ```swift
   /// let logins = services.rateLimiter("login", .slidingWindow(5, per: .seconds(60)))
@@ -42,7 +42,7 @@ extension Services {
   /// guard decision.isAllowed else { return refusal(decision.headers) }
   /// ```
   ///
-  /// - Parameter name: any bytes.
+  /// - Parameter name: identifies the limiter; any bytes.
   public func rateLimiter(_ name: some KeyspaceBytes, _ rule: RateLimit) -> RateLimiter {
     RateLimiter(self, Bytes(name), rule)
   }

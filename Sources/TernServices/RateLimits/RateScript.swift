@@ -9,14 +9,16 @@ private let script: ServerScript = ServerScript(
     if kind == 'bucket' then
       local length, price = number(), number()
       local after = math.min(math.max(0, (tonumber(stored) or 0) - now * 1000), length) + price
-      if after <= length and price > 0 then call('SET', KEYS[1], text(now * 1000 + after), 'PX', \
-    text(math.floor(after / 1000) + 1)) end
+      if after <= length and price > 0 then
+        call('SET', KEYS[1], text(now * 1000 + after), 'PX', text(math.floor(after / 1000) + 1))
+      end
       return {now, stored}
     end
     local slice, parts, limit, cost = number(), number(), number(), number()
     local numbers, counts, sum = {}, {}, 0
-    for part in string.gmatch(stored or '', '[^ ]+') do numbers[#numbers + 1] = tonumber(string.match(part, \
-    '^[-+]?%d+$') or '') end
+    for part in string.gmatch(stored or '', '[^ ]+') do
+      numbers[#numbers + 1] = tonumber(string.match(part, '^[-+]?%d+$') or '')
+    end
     local newest = math.floor(now / slice)
     if #numbers > 0 and #numbers <= parts + 2 and numbers[1] <= newest + parts then
       newest = math.max(newest, numbers[1])

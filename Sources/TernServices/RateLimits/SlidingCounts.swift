@@ -33,16 +33,16 @@ package struct SlidingCounts {
       if counts.isEmpty { counts = [0] }
       counts[0] += cost
     }
-    /// When the count at a place leaves the window.
-    func leaves(_ place: Int) -> Int { max(1, (newest - place + Self.parts + 1) * slice - now) }
+    /// The milliseconds until the count at this position in `counts` leaves the window.
+    func leaves(_ position: Int) -> Int { max(1, (newest - position + Self.parts + 1) * slice - now) }
     var retry = 0
     if !isAllowed {
       var left = sum
       retry = leaves(0)
-      for place in counts.indices.reversed() where counts[place] > 0 {
-        left -= counts[place]
+      for position in counts.indices.reversed() where counts[position] > 0 {
+        left -= counts[position]
         if cost <= limit - left {
-          retry = leaves(place)
+          retry = leaves(position)
           break
         }
       }

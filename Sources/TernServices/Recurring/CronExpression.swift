@@ -7,15 +7,17 @@ internal import TernWire
   public import Foundation
 #endif
 
-/// Times by the calendar, in the syntax of crontab(5): minute, hour, day of the month, month, day of the week. A sixth
-/// field in front holds seconds. `*/5`, `1-5`, `mon,fri`, `mon-sun`, `@daily` and the like are understood. If both days
-/// are restricted, either is enough. A step starts again with its field, so `*/60` minutes are every hour, and `*/90`
+/// A set of calendar times, in the syntax of crontab(5): minute, hour, day of the month, month, day of the week. An
+/// optional sixth field in front holds the seconds. Forms such as `*/5`, `1-5`, `mon,fri`, `mon-sun` and `@daily` are
+/// supported. If both the day of the month and the day of the week are restricted, a date needs to match only one of
+/// them. A step restarts at the beginning of its field's range, so `*/60` in the minutes means every hour, and `*/90`
 /// is an error.
 ///
-/// When clocks are set forward, a time that does not exist becomes the moment of the change. When they are set back, a
-/// time that comes twice counts once. Expressions for every hour (`*` or `*/n`) just go on in both cases.
+/// When clocks are set forward, a skipped time is replaced by the moment of the change. When clocks are set back, a
+/// time that occurs twice matches only once. An expression whose hour field is `*` or `*/n` simply keeps following the
+/// clock in both cases.
 public struct CronExpression: Hashable, Sendable, CustomStringConvertible {
-  /// As it was written.
+  /// The text of the expression, as it was written.
   public let description: String
   /// The time zone of the expression's times.
   public let timeZone: TimeZone
@@ -23,9 +25,9 @@ public struct CronExpression: Hashable, Sendable, CustomStringConvertible {
   private let isEveryHour: Bool
   private let isEitherDay: Bool
 
-  /// Reads an expression.
+  /// Parses a cron expression, whose times are in `timeZone`.
   ///
-  /// - Throws: `configuration` if it is invalid, or if no date matches it, as with 30 February.
+  /// - Throws: `configuration` if the expression is invalid, or if no date matches it, as with 30 February.
   public init(_ text: String, timeZone: TimeZone = .gmt) throws(TernError) {
     var fields = text.split(whereSeparator: \.isWhitespace).map { $0.lowercased() }
     if fields.count == 1, let meaning = Self.names[fields[0]] {
@@ -66,7 +68,7 @@ public struct CronExpression: Hashable, Sendable, CustomStringConvertible {
       .configuration, "'\(text)': '\(field)' is wrong for \(what), which are \(range.lowerBound) to \(range.upperBound)"
     )
     func number(_ word: Substring) throws(TernError) -> Int {
-      if let place = names.firstIndex(of: String(word)) { return place + range.lowerBound }
+      if let position = names.firstIndex(of: String(word)) { return position + range.lowerBound }
       guard word.utf8.allSatisfy({ (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) }), let value = Int(word),
         range.contains(value)
       else { throw wrong }
@@ -105,7 +107,8 @@ public struct CronExpression: Hashable, Sendable, CustomStringConvertible {
 
   // MARK: the next time
 
-  /// The first time after `date`; nil after about ten thousand years.
+  /// Returns the first time after `date` that matches the expression; `nil` if `date` is thousands of years away from
+  /// the present.
   public func next(after date: Date) -> Date? {
     let time = date.timeIntervalSince1970
     guard time > -1e11, time < 3e11 else { return nil }

@@ -7,8 +7,8 @@ public import Tern
   public import Foundation
 #endif
 
-/// A task that runs at certain times, on one instance: ``Services/recurring(_:_:missed:retries:lease:_:)`` returns it.
-/// Run it as a service on every instance.
+/// A task that runs at scheduled times, called slots, on one instance at a time. Create it with
+/// ``Services/recurring(_:_:missed:retries:lease:_:)``, and run it as a service on every instance.
 public struct RecurringTask: Service {
   let services: Services
   let name: Bytes
@@ -16,10 +16,11 @@ public struct RecurringTask: Service {
   let missed: MissedSlots
   var worker: JobWorker<ScheduledSlot>
 
-  /// Runs until the service shuts down. A slot that is running then has a grace period.
+  /// Queues and runs the task's scheduled slots until the service shuts down. A run that is in progress then has a
+  /// grace period in which to finish.
   public func run() async throws {
     // It is not waited for: without a quorum, its last request takes seconds.
-    let clock: Task<Void, Never> = OwnThreads.start { await watchClock() }
+    let clock: Task<Void, Never> = OwnThreads.start { await queueDueSlots() }
     defer { clock.cancel() }
     try await withTaskCancellationOrGracefulShutdownHandler {
       try await worker.run()
@@ -28,23 +29,25 @@ public struct RecurringTask: Service {
     }
   }
 
-  /// Keeps all instances from starting slots until ``resume()``. A running slot continues. The slots of the pause count
-  /// as missed.
+  /// Keeps all instances from starting runs of the task until ``resume()``. A run that is in progress continues. Slots
+  /// that fall within the pause count as missed.
   ///
-  /// - Throws: as ``JobQueue/pause()``.
+  /// - Throws: `unknownCommand` while the leader runs an earlier release of Tern; a `TernError` if the request fails,
+  ///   such as `unavailable` while there is no leader.
   public func pause() async throws { try await worker.queue.pause() }
 
-  /// Ends a ``pause()``.
+  /// Lets all instances start runs of the task again after ``pause()``.
   public func resume() async throws { try await worker.queue.resume() }
 
-  /// Whether the task is paused.
+  /// Returns whether the task is paused.
   public func isPaused() async throws -> Bool { try await worker.queue.isPaused() }
 
-  /// Ends the slot with this ``JobContext/id``, as ``JobQueue/abort(_:)`` does.
+  /// Removes the run with this ``JobContext/id``, and cancels it if it is in progress. Returns false if there is no
+  /// such run. See ``JobQueue/abort(_:)``.
   @discardableResult
   public func abort(_ id: Int) async throws -> Bool { try await worker.queue.abort(id) }
 
-  private func watchClock() async {
+  private func queueDueSlots() async {
     var clock = ScheduleClock(name, schedule, missed)
     while !Task.isCancelled {
       let began = services.clock.uptime
@@ -58,8 +61,8 @@ public struct RecurringTask: Service {
 }
 
 extension Services {
-  /// A task that runs at certain times, its slots. Each slot is queued once in the whole cluster, and runs on one
-  /// instance at a time.
+  /// Returns a service that runs `body` at scheduled times, called slots. Each slot is queued once in the whole
+  /// cluster, and runs on one instance at a time.
   ///
   /// ```swift
   /// let report = services.recurring("report", try .cron("0 6 * * mon-fri", in: "Europe/Berlin")) { slot, _ in
@@ -73,17 +76,17 @@ extension Services {
   /// once**, and an interrupted slot stays unfinished.
   ///
   /// Unless `missed` is ``MissedSlots/runAll``, a slot is skipped while the previous run continues. If the leader's
-  /// clock is set back by more than ten minutes, the slots of that time are queued again.
+  /// clock is set back by more than ten minutes, the slots in the repeated period are queued again.
   ///
   /// - Parameters:
-  ///   - name: any bytes; the same on every instance.
+  ///   - name: identifies the task; any bytes. Use the same name on every instance.
   ///   - missed: what happens to slots that no instance could run in time. After a change of `schedule`, only the slots
   ///     that the previous schedule also had count as missed.
-  ///   - retries: how often a slot is tried before it becomes a dead letter, or ``JobRetries/atMostOnce``. The same on
-  ///     every instance.
-  ///   - lease: how long it takes until another instance repeats the run of one that has died.
-  ///   - body: receives the slot's time, and a context. With its ticket, writes can complete the run in one transaction
-  ///     (`db.complete`).
+  ///   - retries: how often a slot is tried before it becomes a dead letter, or ``JobRetries/atMostOnce``. Use the same
+  ///     value on every instance.
+  ///   - lease: how long it takes until another instance repeats the run of an instance that has died.
+  ///   - body: receives the slot's time and a context. Pass the context's ticket to `db.complete` to complete the run
+  ///     in the same transaction as its writes.
   public func recurring(
     _ name: some KeyspaceBytes, _ schedule: Schedule, missed: MissedSlots = .runLatest,
     retries: JobRetries = JobRetries(attempts: 3, longest: .seconds(60)), lease: Duration = .seconds(15),
@@ -97,7 +100,10 @@ extension Services {
     return RecurringTask(services: self, name: Bytes(name), schedule: schedule, missed: missed, worker: worker)
   }
 
-  /// Like ``recurring(_:_:missed:retries:lease:_:)``, with a limit on the time of each attempt. It works as in
+  /// Returns a service that runs `body` at scheduled times, with a time limit for each attempt.
+  /// ``recurring(_:_:missed:retries:lease:_:)`` describes the other parameters.
+  ///
+  /// After `timeLimit`, the task of `body` is cancelled and the attempt fails, as described for
   /// ``JobQueue/worker(concurrency:lease:grace:timeLimit:_:)``.
   public func recurring(
     _ name: some KeyspaceBytes, _ schedule: Schedule, missed: MissedSlots = .runLatest,

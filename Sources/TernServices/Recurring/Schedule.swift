@@ -6,7 +6,7 @@ public import Tern
   public import Foundation
 #endif
 
-/// The times when a recurring task runs: its slots.
+/// The times at which a recurring task runs. Each of these times is called a slot.
 public struct Schedule: Hashable, Sendable {
   private enum Kind: Hashable {
     /// In milliseconds.
@@ -15,13 +15,14 @@ public struct Schedule: Hashable, Sendable {
   }
   private let kind: Kind
 
-  /// At every multiple of `interval` since 1970, so that all instances agree: `.every(.seconds(900))` is at :00, :15,
-  /// :30 and :45. At least 0.1 s.
+  /// A schedule with a slot at every multiple of `interval` since 1970, so that all instances agree on the times:
+  /// `.every(.seconds(900))` runs at :00, :15, :30 and :45. An interval below 0.1 s is raised to 0.1 s.
   public static func every(_ interval: Duration) -> Schedule {
     Schedule(kind: .interval(max(100, interval.wholeMilliseconds)))
   }
 
-  /// By the calendar of a named time zone: `try .cron("30 3 * * mon-fri", in: "Europe/Berlin")`.
+  /// A schedule that follows a cron expression in a named time zone:
+  /// `try .cron("30 3 * * mon-fri", in: "Europe/Berlin")`.
   ///
   /// - Throws: `configuration` for an invalid expression (``CronExpression``) or an unknown zone. A program that
   ///   imports only FoundationEssentials knows no zones but GMT and UTC.
@@ -37,14 +38,14 @@ public struct Schedule: Hashable, Sendable {
     throw TernError(.configuration, "'\(expression)': the time zone '\(zoneName)' is unknown: \(advice)")
   }
 
-  /// By the calendar, in GMT unless you pass a zone: `try .cron("30 3 * * mon-fri")`.
+  /// A schedule that follows a cron expression, in GMT unless you pass a time zone: `try .cron("30 3 * * mon-fri")`.
   ///
   /// - Throws: `configuration` for an invalid expression. See ``CronExpression``.
   public static func cron(_ expression: String, in timeZone: TimeZone = .gmt) throws(TernError) -> Schedule {
     Schedule(kind: .calendar(try CronExpression(expression, timeZone: timeZone)))
   }
 
-  /// The first slot after `date`.
+  /// Returns the first scheduled time after `date`; `nil` if `date` is thousands of years away from the present.
   public func next(after date: Date) -> Date? {
     let time = date.timeIntervalSince1970 * 1000
     guard time.magnitude < Double(Self.timeMax) else { return nil }
@@ -83,13 +84,14 @@ extension Schedule {
   }
 }
 
-/// The treatment of slots that were missed, because all instances were down or none led.
+/// What a recurring task does about scheduled times (slots) that it missed because all instances were down, or because
+/// there was no leader.
 public enum MissedSlots: Hashable, Sendable {
-  /// Only the last one is run, unless it is older than this.
+  /// Runs only the latest missed slot, and skips that slot too if it is older than the given duration.
   case skip(after: Duration)
-  /// Only the last one is run, however old it is.
+  /// Runs only the latest missed slot, however old it is.
   case runLatest
-  /// All are run, one after the other, but at most the last thousand.
+  /// Runs all missed slots, one after the other, but at most the latest thousand.
   case runAll
 
   /// Selects the slots to run.

@@ -14,7 +14,7 @@ package struct UseSession: AssumingCommand {
   }
 
   /// Sessions live slightly longer than required, so that not every use needs a write.
-  static func rest(_ lifetime: Int) -> Duration { .milliseconds(lifetime + lifetime / 16 + 1) }
+  static func timeToLive(_ lifetime: Int) -> Duration { .milliseconds(lifetime + lifetime / 16 + 1) }
 
   enum Finding {
     case final(Bytes?)
@@ -31,7 +31,7 @@ package struct UseSession: AssumingCommand {
     switch try look(in: db.reader) {
     case .final(let value): return value
     case .needsRenewal(let value):
-      db.expire(key, in: Self.rest(lifetime))
+      db.expire(key, in: Self.timeToLive(lifetime))
       return value
     }
   }
@@ -61,7 +61,7 @@ package struct WriteSession: AssumingCommand {
     if !isNew {
       guard let current = try db.get(key, as: Bytes.self), old == nil || old == current else { return false }
     }
-    try db.set(key, value, expiresIn: UseSession.rest(lifetime))
+    try db.set(key, value, expiresIn: UseSession.timeToLive(lifetime))
     return true
   }
 }

@@ -1,7 +1,7 @@
 public import Tern
 
-/// Data that a service keeps for its users between requests, on all instances: ``Services/sessions(_:of:lifetime:)``
-/// returns it.
+/// Data that a program keeps for each of its users between requests, shared by all instances. Create the store with
+/// ``Services/sessions(_:of:lifetime:)``.
 ///
 /// A session ends when it has not been used for its lifetime, and not before.
 public struct Sessions<Value: Codable & Sendable>: Sendable {
@@ -11,9 +11,9 @@ public struct Sessions<Value: Codable & Sendable>: Sendable {
   public let lifetime: Duration
   private var milliseconds: Int { Int(lifetime.wholeMilliseconds) }
 
-  /// Begins a session.
+  /// Begins a new session that holds `value`.
   ///
-  /// - Returns: its id, which cannot be guessed: 192 random bits, in characters that cookies allow.
+  /// - Returns: the session's id, which cannot be guessed: 192 random bits, in characters that cookies allow.
   public func begin(_ value: Value) async throws -> String { try await begin(stored: coder.bytes(of: value)) }
 
   package func begin(stored: Bytes) async throws -> String {
@@ -25,17 +25,18 @@ public struct Sessions<Value: Codable & Sendable>: Sendable {
     return id
   }
 
-  /// Returns the session with this id, and renews its lifetime; `nil` if there is none. The read is linearizable, so
-  /// that a user who has just signed in is known everywhere.
+  /// Returns the value of the session with this id, and renews the session's lifetime; `nil` if there is no such
+  /// session. The read is linearizable, so a user who has just signed in is known on every instance.
   ///
-  /// It also returns `nil` if this version of the program cannot read the session, and logs why. The session stays, for
-  /// other instances.
+  /// If this version of the program cannot decode the session, the call logs the reason and returns `nil`. The session
+  /// is kept, because other instances may be able to read it.
   public func use(_ id: String) async throws -> Value? { try await stored(id).flatMap(readable) }
 
-  /// Replaces the session's value. Stored fields that `Value` does not know survive. Returns false if the session has
-  /// ended.
+  /// Replaces the session's value. Stored fields that `Value` does not declare are preserved. Returns false if the
+  /// session has ended.
   ///
-  /// - Throws: `newerVersion` if a newer version of the program has written the session; errors of a command.
+  /// - Throws: `newerVersion` if a newer version of the program has written the session; a `TernError` if the request
+  ///   fails, such as `unavailable` while there is no leader.
   @discardableResult
   public func set(_ id: String, _ value: Value) async throws -> Bool { try await set(id, value, expecting: nil) }
 
@@ -48,12 +49,12 @@ public struct Sessions<Value: Codable & Sendable>: Sendable {
     return false
   }
 
-  /// Changes the session's value. If another request changes it at the same time, `change` is called again with the new
-  /// one, so that no change is lost. Stored fields that `Value` does not know survive.
+  /// Changes the session's value. If another request changes the session at the same time, `change` is called again
+  /// with the newer value, so that no change is lost. Stored fields that `Value` does not declare are preserved.
   ///
   /// - Returns: the new value; nil if the session has ended.
   /// - Throws: `newerVersion` or `notConvertible` if this version of the program cannot read the session; errors of
-  ///   `change` and a command.
+  ///   `change`; a `TernError` if the request fails, such as `unavailable` while there is no leader.
   @discardableResult
   public nonisolated(nonsending) func update(_ id: String, _ change: (inout Value) throws -> Void) async throws
     -> Value?
@@ -98,7 +99,7 @@ public struct Sessions<Value: Codable & Sendable>: Sendable {
 }
 
 extension Services {
-  /// Sessions that all instances share.
+  /// Returns a store of sessions that all instances share.
   ///
   /// ```swift
   /// let sessions = services.sessions("web", of: UserSession.self, lifetime: .seconds(1800))
@@ -107,7 +108,7 @@ extension Services {
   /// ```
   ///
   /// - Parameters:
-  ///   - name: any bytes.
+  ///   - name: identifies the store; any bytes.
   ///   - lifetime: how long a session lives after its last use.
   public func sessions<Value: Codable & Sendable>(
     _ name: some KeyspaceBytes, of type: Value.Type, lifetime: Duration = .seconds(1800)

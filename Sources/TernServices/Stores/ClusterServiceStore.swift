@@ -41,11 +41,11 @@ struct ClusterServiceStore: ServiceStore {
     return (state.entry, Int64(state.now))
   }
 
-  nonisolated(nonsending) func sight(of keys: JobKeys, withWorkers: Bool) async throws -> QueueStatus {
+  nonisolated(nonsending) func status(of keys: JobKeys, withWorkers: Bool) async throws -> QueueStatus {
     QueueStatus(hasJobs: try await hasDueJobs(keys, within: .seconds(1)))
   }
 
-  nonisolated(nonsending) func watch(_ keys: [Bytes], changed: @escaping @Sendable (Int) -> Void) async throws
+  nonisolated(nonsending) func observe(_ keys: [Bytes], changed: @escaping @Sendable (Int) -> Void) async throws
     -> KeyChanges?
   { nil }
 

@@ -18,9 +18,11 @@ struct LaneChanges {
   /// Waits a moment for changes in a node's data.
   mutating func next(of lanes: [JobKeys], in store: NodeServiceStore) async throws -> [Int] {
     guard keys != nil else {
-      let watched: [(lane: Int, key: Bytes)] = lanes.indices.flatMap { lane in lanes[lane].watched.map { (lane, $0) } }
-      keys = try await store.watch(watched.map(\.key)) { [changed] position in
-        changed.lanes.withLock { _ = $0.insert(watched[position].lane) }
+      let observed: [(lane: Int, key: Bytes)] = lanes.indices.flatMap { lane in
+        lanes[lane].observed.map { (lane, $0) }
+      }
+      keys = try await store.observe(observed.map(\.key)) { [changed] position in
+        changed.lanes.withLock { _ = $0.insert(observed[position].lane) }
         changed.bell.ring()
       }
       if keys == nil { try await store.clock.sleep(for: store.pollInterval) }

@@ -47,11 +47,11 @@ struct NodeServiceStore: ServiceStore {
     }
   }
 
-  nonisolated(nonsending) func sight(of keys: JobKeys, withWorkers: Bool) async throws -> QueueStatus {
+  nonisolated(nonsending) func status(of keys: JobKeys, withWorkers: Bool) async throws -> QueueStatus {
     try await read { try QueueStatus(keys, withWorkers: withWorkers, in: $0) }
   }
 
-  nonisolated(nonsending) func watch(_ keys: [Bytes], changed: @escaping @Sendable (Int) -> Void) async throws
+  nonisolated(nonsending) func observe(_ keys: [Bytes], changed: @escaping @Sendable (Int) -> Void) async throws
     -> KeyChanges?
   {
     guard let node else { return nil }
@@ -68,15 +68,15 @@ struct NodeServiceStore: ServiceStore {
   {
     changes.topics = nil
     // One read for each lane, as a simulation's `slotCheck` demands.
-    var sights: [LaneStatus] = []
+    var statuses: [LaneStatus] = []
     for lane in isRound ? Array(lanes.indices) : try await changes.next(of: lanes, in: self) {
-      let (sight, workers): (QueueStatus, [Bytes: Bytes]) = try await read { db in
+      let (status, workers): (QueueStatus, [Bytes: Bytes]) = try await read { db in
         (try QueueStatus(lanes[lane], withWorkers: false, in: db), isRound ? try db.hgetall(lanes[lane].workers) : [:])
       }
-      changes.dueTimes[lane] = sight.dueIn.map { clock.uptime + $0 }
-      sights.append(LaneStatus(lane: lane, hasJobs: sight.hasJobs, workers: workers))
+      changes.dueTimes[lane] = status.dueIn.map { clock.uptime + $0 }
+      statuses.append(LaneStatus(lane: lane, hasJobs: status.hasJobs, workers: workers))
     }
-    return sights
+    return statuses
   }
 
   /// For polls. The task is suspended while the node is busy.

@@ -23,9 +23,9 @@ protocol ServiceStore: LockStore {
     CacheEntry?, Int64
   )
   nonisolated(nonsending) func use(_ session: UseSession) async throws -> Bytes?
-  nonisolated(nonsending) func sight(of keys: JobKeys, withWorkers: Bool) async throws -> QueueStatus
+  nonisolated(nonsending) func status(of keys: JobKeys, withWorkers: Bool) async throws -> QueueStatus
   /// Returns nil if the keys must be polled.
-  nonisolated(nonsending) func watch(_ keys: [Bytes], changed: @escaping @Sendable (Int) -> Void) async throws
+  nonisolated(nonsending) func observe(_ keys: [Bytes], changed: @escaping @Sendable (Int) -> Void) async throws
     -> KeyChanges?
   nonisolated(nonsending) func expendability() async throws -> Expendability
 

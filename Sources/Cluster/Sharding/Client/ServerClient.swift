@@ -69,8 +69,8 @@ package final class ServerClient: Sendable {
   private func nextNumber() -> Int { counter.wrappingAdd(1, ordering: .relaxed).newValue }
 
   /// Spreads requests over several servers.
-  private static func element<Element>(of all: [Element], _ turn: Int) -> Element? {
-    var generator: SplitMix64 = SplitMix64(seed: UInt64(truncatingIfNeeded: turn))
+  private static func element<Element>(of all: [Element], _ requestNumber: Int) -> Element? {
+    var generator: SplitMix64 = SplitMix64(seed: UInt64(truncatingIfNeeded: requestNumber))
     return all.randomElement(using: &generator)
   }
 
@@ -94,19 +94,19 @@ package final class ServerClient: Sendable {
     _ bytes: [UInt8], replies count: Int, to target: Target, withinMilliseconds limit: Int64,
     _ completion: @escaping @Sendable (Result<[RESPValue], LeaderLinkFailure>, ServerAddress?) -> Void
   ) {
-    let turn: Int = nextNumber()
+    let requestNumber: Int = nextNumber()
     execute { [pool] in
       var (address, isReplica) = (nil as ServerAddress?, false)
       let shards = pool.map?.shards ?? []
       switch target {
       case .server(let server): address = server
       case .shard(let index): address = shards.indices.contains(index) ? shards[index].primary : nil
-      case .anyone: address = Self.element(of: shards, turn)?.primary
+      case .anyone: address = Self.element(of: shards, requestNumber)?.primary
       case .slot(let slot, let readsReplica):
         guard let shard = pool.map?.owner(of: slot).map({ shards[$0] }) else {
           return completion(.failure(.notSent("no server has the slot \(slot)")), nil)
         }
-        let replica = readsReplica ? Self.element(of: shard.replicas, turn) : nil
+        let replica = readsReplica ? Self.element(of: shard.replicas, requestNumber) : nil
         isReplica = replica != nil
         address = replica ?? shard.primary
       }

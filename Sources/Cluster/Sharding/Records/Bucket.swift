@@ -15,14 +15,15 @@ package enum Bucket {
   }
   private static let numbers: [[UInt8]: Int] = Dictionary(zip(tags, 0...)) { first, _ in first }
 
-  /// The first of `{~0}`, `{~1}` … for each place that `place` gives to its slot.
-  private static func firstTags(_ count: Int, _ place: (_ slot: Int) -> Int?) -> [[UInt8]] {
+  /// Returns `count` hash tags. The tag at each position is the first of `{~0}`, `{~1}` … whose slot `positionOfSlot`
+  /// maps to that position.
+  private static func firstTags(_ count: Int, _ positionOfSlot: (_ slot: Int) -> Int?) -> [[UInt8]] {
     var tags: [[UInt8]] = Array(repeating: [], count: count)
     var missing: Int = count
     for number in 0... {
       let tag: [UInt8] = Array("{~\(String(number, radix: 36))}".utf8)
-      guard let place: Int = place(HashSlot.of(tag)), tags[place].isEmpty else { continue }
-      tags[place] = tag
+      guard let position: Int = positionOfSlot(HashSlot.of(tag)), tags[position].isEmpty else { continue }
+      tags[position] = tag
       missing -= 1
       if missing == 0 { break }
     }
@@ -54,8 +55,8 @@ package enum Bucket {
   /// Each block of `count` numbers has one in each bucket. Its hash rotates them, so that multiples of ten are spread,
   /// too.
   package static func of(number: Int64) -> Int {
-    let (block, place): (UInt64, UInt64) = UInt64(bitPattern: number).quotientAndRemainder(dividingBy: UInt64(count))
-    return (Int(place) + rotation(block)) % count
+    let (block, position): (UInt64, UInt64) = UInt64(bitPattern: number).quotientAndRemainder(dividingBy: UInt64(count))
+    return (Int(position) + rotation(block)) % count
   }
 
   /// The number of a bucket in the block after that of `last`; nil if it is out of range.

@@ -15,12 +15,12 @@ extension BucketScript {
         return type(value) == 'string' and 's' .. value or '', -1
       end
       local kind = call('TYPE', key).ok
-      return kind == 'none' and '' or kind == 'string' and 's' .. call('GET', key) or 'd' .. call('DUMP', key), \#
-    call('PEXPIRETIME', key)
+      return kind == 'none' and '' or kind == 'string' and 's' .. call('GET', key) or 'd' .. call('DUMP', key),
+        call('PEXPIRETIME', key)
     end
 
-    -- A fingerprint, the number of entries, and the records unless only their number matters. BucketCopy computes \#
-    the same.
+    -- A fingerprint, the number of entries, and the records unless only their number matters.
+    -- BucketCopy computes the same.
     local function stateOfRange(index, prefix, command, from, to, limit)
       if limit == 'count' then
         local number = call('ZLEXCOUNT', index, from, to)
@@ -30,14 +30,14 @@ extension BucketScript {
       for i = 1, #found, 2 do
         local entry, state = found[i], found[i + 1] and 's' .. found[i + 1] or ''
         local expiry = call('PEXPIRETIME', prefix .. nameIn(entry))
-        rows[#rows + 1], parts[#parts + 1] = {state, expiry, entry}, #entry .. string.format(' %d %.0f ', #state, \#
-    expiry) .. entry .. state
+        rows[#rows + 1], parts[#parts + 1] =
+          {state, expiry, entry}, #entry .. string.format(' %d %.0f ', #state, expiry) .. entry .. state
       end
       return {redis.sha1hex(table.concat(parts)), #rows, rows}
     end
 
-    -- Returns a reply, unless the keys, fields and ranges are as the closure has seen them. Otherwise returns the \#
-    states of the keys.
+    -- Returns a reply, unless the keys, fields and ranges are as the closure has seen them.
+    -- Otherwise returns the states of the keys.
     local function observe()
       local isChanged, states, keys, ranges, isReady = word() == '1', {}, {}, {}, {}
       for i = 1, tonumber(word()) do
@@ -64,12 +64,13 @@ extension BucketScript {
     local function keepOtherVersion(record, old)
       local versions = 0
       for _, head in ipairs(old) do if #head == 6 and sub(head, 1, 1) == 'i' then versions = versions + 1 end end
-      for _, head in ipairs(old) do if versions < 2 or sub(head, 1, 1) ~= 'i' then record.heads[#record.heads + 1] = \#
-    head end end
+      for _, head in ipairs(old) do
+        if versions < 2 or sub(head, 1, 1) ~= 'i' then record.heads[#record.heads + 1] = head end
+      end
     end
 
-    -- Completes the record's heads, and adds the claims that it lacks to `missing`. Returns a reply if it cannot be \#
-    written.
+    -- Completes the record's heads, and adds the claims that it lacks to `missing`.
+    -- Returns a reply if it cannot be written.
     local function check(record, number, written, claims, missing)
       local index, mode, heads = record.index, record.mode, record.heads
       local exists, old, isChecked = record.exists, record.old, mode == 'new' or mode == 'put'
@@ -79,8 +80,9 @@ extension BucketScript {
       local held = {}
       for _, head in ipairs(old) do
         held[head] = true
-        if isChecked and sub(head, 1, 1) == 'p' and sub(heads[1], 1, 1) == 'p' and head ~= heads[1] then return \#
-    reply('partition', number) end
+        if isChecked and sub(head, 1, 1) == 'p' and sub(heads[1], 1, 1) == 'p' and head ~= heads[1] then
+          return reply('partition', number)
+        end
       end
       for _, head in ipairs(isChecked and heads or {}) do
         if sub(head, 1, 1) == 'u' and not held[head] then
@@ -90,15 +92,17 @@ extension BucketScript {
         end
       end
       for _, claim in ipairs(record.taken) do
-        if now > tonumber(sub(record.token, 4, 16)) or call('EXISTS', index .. ':' .. record.token) == 1 then return \#
-    reply('revoked') end
+        if now > tonumber(sub(record.token, 4, 16)) or call('EXISTS', index .. ':' .. record.token) == 1 then
+          return reply('revoked')
+        end
         heads[#heads + 1] = 'c' .. claim .. record.token
       end
       for _, claim in ipairs(record.wanted) do
         if claims[claim] then heads[#heads + 1] = claims[claim] else missing[#missing + 1] = claim end
       end
-      for _, claim in ipairs(record.given) do heads[#heads + 1] = 'c' .. claim .. sub(record.token, 1, 3) .. \#
-    string.rep('0', 24) end
+      for _, claim in ipairs(record.given) do
+        heads[#heads + 1] = 'c' .. claim .. sub(record.token, 1, 3) .. string.rep('0', 24)
+      end
       if mode == 'index' then
         record.isOutdated = redis.sha1hex(call('MGET', record.key)[1] or '') ~= record.value
         if #heads > 0 then keepOtherVersion(record, old) end
@@ -111,8 +115,9 @@ extension BucketScript {
       local isKnown, isAllowed = pcall(redis.acl_check_cmd, name, key, ...)
       if isKnown and isAllowed then return end
       local problem = isKnown and 'NOPERM the user may not run ' or 'ERR the server does not have the command '
-      return {err = problem .. name .. " for '" .. string.gsub(sub(key, 1, 100), '%c', '?') .. "', and nothing was \#
-    applied"}
+      return {
+        err = problem .. name .. " for '" .. string.gsub(sub(key, 1, 100), '%c', '?') .. "', and nothing was applied"
+      }
     end
 
     local types = {HSET = 'hash', HDEL = 'hash', LPUSH = 'list', RPUSH = 'list', ZADD = 'zset'}
@@ -132,8 +137,8 @@ extension BucketScript {
         local index, key = record.index, record.key
         if not indexes[index] then
           indexes[index] = members(index, 'e', 1)
-          refusal = refusal or refusalOf('ZADD', index, '0', 'z') or refusalOf('ZREM', index, 'z') or \#
-    refusalOf('PEXPIRETIME', key)
+          refusal = refusal or refusalOf('ZADD', index, '0', 'z') or refusalOf('ZREM', index, 'z')
+            or refusalOf('PEXPIRETIME', key)
         end
         if record.mode == 'delete' then refusal = refusal or refusalOf('DEL', key) end
         if record.mode ~= 'delete' and record.mode ~= 'index' then refusal = refusal or refusalOf('SET', key, '') end
@@ -169,8 +174,9 @@ extension BucketScript {
       local records, written, claims, missing, existed = {}, {}, {}, {}, {}
       for i = 1, tonumber(word()) do
         local record = {}
-        for _, part in ipairs({'index', 'prefix', 'version', 'id', 'name', 'mode', 'value', 'rival', 'token'}) do \#
-    record[part] = word() end
+        for _, part in ipairs({'index', 'prefix', 'version', 'id', 'name', 'mode', 'value', 'rival', 'token'}) do
+          record[part] = word()
+        end
         for _, part in ipairs({'options', 'heads', 'taken', 'wanted', 'given'}) do record[part] = words() end
         record.key = record.prefix .. record.name
         record.exists = call('EXISTS', record.key) == 1
@@ -199,8 +205,9 @@ extension BucketScript {
           elseif record.mode ~= 'index' then
             write('SET', record.key, record.value, unpack(record.options))
           end
-          if not record.isOutdated then setEntries(record.index, record.prefix, record.id, record.name, \#
-    record.heads) end
+          if not record.isOutdated then
+            setEntries(record.index, record.prefix, record.id, record.name, record.heads)
+          end
           -- A mirror writes all records of its target, and compares them before a switch.
           if record.mode == 'copy' and #record.heads > 0 then call('ZADD', record.index, 0, 'z') end
         end

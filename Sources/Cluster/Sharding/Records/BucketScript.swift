@@ -5,7 +5,8 @@
 /// record's id, the part of its key after the prefix, and the length of that part:
 ///
 /// ```
-/// i VERSION TREE VALUES   an index entry, as on a node. Each version of the declarations has its own; tree 0 has all records.
+/// i VERSION TREE VALUES   an index entry, as on a node. Each version of the declarations has its own entries;
+///                         tree 0 has all records.
 /// u SIGNATURE VALUES      values in a unique index that is checked within the bucket
 /// c CLAIM TOKEN           a claim that the record holds
 /// e TIME                  when it expires
@@ -48,8 +49,9 @@ package enum BucketScript {
     local function count(index, prefix) return call('ZLEXCOUNT', index, '[' .. prefix, '(' .. prefix .. '\255') end
     local function nameIn(member) return sub(member, -1 - byte(member, -1), -2) end
     local function isSealed(index) return count(index, 'z') > 0 end
-    local function isComplete(index, version) return isSealed(index) and count(index, 'r') == count(index, version \#
-    .. '\0') end
+    local function isComplete(index, version)
+      return isSealed(index) and count(index, 'r') == count(index, version .. '\0')
+    end
 
     local function listed(index, id)
       local listing, heads = members(index, 'r' .. id, 1)[1], {}
@@ -97,8 +99,8 @@ package enum BucketScript {
     -- A user without the right to the channel can still write. Live queries then see that later.
     local function announce(index) redis.pcall('SPUBLISH', index, '') end
 
-    -- Removes the entries of expired records. Returns when the next one expires: 0 for never, -1 if the limit was \#
-    too low.
+    -- Removes the entries of expired records.
+    -- Returns when the next one expires: 0 for never, -1 if the limit was too low.
     local function purge(index, prefix, limit)
       for _ = 1, limit do
         local due = members(index, 'e', 1)[1]
@@ -129,14 +131,16 @@ package enum BucketScript {
       for i = 1, #list, 1000 do
         local keys = {}
         for j = i, math.min(i + 999, #list) do keys[#keys + 1] = prefix .. nameIn(list[j]) end
-        for j, value in ipairs(call('MGET', unpack(keys))) do found[#found + 1] = list[i + j - 1] found[#found + 1] \#
-    = value end
+        for j, value in ipairs(call('MGET', unpack(keys))) do
+          found[#found + 1] = list[i + j - 1]
+          found[#found + 1] = value
+        end
       end
       return found
     end
 
-    -- Some of the records without entries of this version. Listings and tree 0 have the same order, so a bisection \#
-    finds the first.
+    -- Some of the records without entries of this version.
+    -- Listings and tree 0 have the same order, so a bisection finds the first.
     local function lacking(index, prefix, version)
       local mark = version .. '\0'
       local listings, marks = call('ZLEXCOUNT', index, '-', '(r'), call('ZLEXCOUNT', index, '-', '(' .. mark)
@@ -148,15 +152,16 @@ package enum BucketScript {
         if nameAt(listings + middle) == nameAt(marks + middle) then low = middle + 1 else high = middle end
       end
       local found = {}
-      for i, listing in ipairs(low < total and call('ZRANGE', index, listings + low, listings + math.min(low + 199, \#
-    total - 1)) or {}) do
+      for i, listing in ipairs(
+        low < total and call('ZRANGE', index, listings + low, listings + math.min(low + 199, total - 1)) or {}
+      ) do
         if i == 1 or not string.find(listing, '\0\6' .. mark, 1, true) then found[#found + 1] = listing end
       end
       return withValues(prefix, found)
     end
 
-    -- While the slot moves, the records may be on another server than their index. The reply then has entries in \#
-    place of records.
+    -- While the slot moves, the records may be on another server than their index.
+    -- The reply then has entries instead of records.
     local function read(isMoving)
       local index, prefix, version, wanted, limit = word(), word(), word(), word(), word()
       local expiry
@@ -174,8 +179,8 @@ package enum BucketScript {
       local results = {}
       while at < #ARGV do
         local command, from, to = word(), word(), word()
-        local found = wanted == 'count' and call('ZLEXCOUNT', index, from, to) or call(command, index, from, to, \#
-    'LIMIT', 0, limit)
+        local found = wanted == 'count' and call('ZLEXCOUNT', index, from, to)
+          or call(command, index, from, to, 'LIMIT', 0, limit)
         results[#results + 1] = wanted == 'records' and withValues(prefix, found) or found
       end
       local unreadable = count(index, version .. '\3')
@@ -238,8 +243,9 @@ package enum BucketScript {
     if operation == 'inspect' then
       local id, name, present = word(), word(), {}
       for _, head in ipairs((listed(index, id))) do
-        if sub(head, 1, 1) == 'p' or call('ZSCORE', index, head .. id .. name .. char(#name)) then present[#present \#
-    + 1] = head end
+        if sub(head, 1, 1) == 'p' or call('ZSCORE', index, head .. id .. name .. char(#name)) then
+          present[#present + 1] = head
+        end
       end
       return reply('done', present)
     end

@@ -57,12 +57,15 @@ package struct ClusterLayout: Sendable {
 /// The keys of one collection on a Redis Cluster. The clients and the mirror both write them, by `BucketScript`.
 ///
 /// ```
-/// {~b}ticket:7                         the record `ticket:7`, in the bucket of its partition key, or else in the *home* of its id
+/// {~b}ticket:7                         the record `ticket:7`, in the bucket of its partition key, or else in the
+///                                      *home* of its id
 /// {~b}tern:index:ticket                a sorted set with all index entries of the bucket
 /// {~c}tern:claim:ticket:INDEX:VALUES   the bucket of the record that has these values in a unique index, and a token
 /// {~h}tern:claim:ticket:id:ID          the same for the id of a record that is not in its home
-/// tern:layout:ticket                   how the records are spread; absent while some may have the keys that a node gives them
-/// tern:unindexed:ticket                exists while an id may have a hash tag: such a record stays in the tag's slot, without entries
+/// tern:layout:ticket                   how the records are spread; absent while some may have the keys that a node
+///                                      gives them
+/// tern:unindexed:ticket                exists while an id may have a hash tag: such a record stays in the tag's slot,
+///                                      without entries
 /// ```
 ///
 /// On a single server, or if its name has a hash tag, a collection is not *spread*: it has one bucket without a tag,

@@ -64,7 +64,7 @@ package struct RecordWrite: Sendable {
 
 /// Changes of one slot that are applied together, if all that their closure has seen is unchanged.
 package struct SlotCommit: Sendable {
-  /// A key, or one field of a hash.
+  /// A key, or one field of a hash, whose state a commit checks.
   package struct Place: Hashable, Sendable {
     package let key: [UInt8]
     package let field: [UInt8]?
@@ -75,7 +75,7 @@ package struct SlotCommit: Sendable {
     }
   }
 
-  /// What a place holds.
+  /// The stored value and expiry of a key or of a hash field.
   package struct State: Equatable, Sendable {
     /// Empty if there is nothing; `s` and a string; or `d` and the reply of DUMP.
     package var bytes: [UInt8]
