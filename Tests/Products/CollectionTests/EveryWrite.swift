@@ -51,7 +51,7 @@ final class MainQueue: TaskExecutor {
 extension SimulatedCluster {
   /// Runs an operator's command on the nodes that are up.
   func administer(_ names: [String], _ command: String) {
-    turn.withLock {
+    stateLock.withLock {
       for node in world.nodes where names.contains(node.name) {
         world.perform(in: node) {
           $0.execute(NestedCommands.programSession(), command.split(separator: " ").map { Array($0.utf8) }, now: $1)

@@ -39,7 +39,7 @@ import Testing
     try cluster.fillDisk(leader)
     // The former leader can follow only when it has stored the new epoch.
     if isOnLeader {
-      cluster.turn.withLock {
+      cluster.stateLock.withLock {
         cluster.world.after(2000) { world in for node in world.nodes { world.fillDisk(of: node, false) } }
       }
     }

@@ -140,11 +140,11 @@ package struct CrashTrial {
     var worker: Worker = workers[i]
     defer { workers[i] = worker }
     let lock: Bytes = plant == .locksEachQueue ? worker.queue : SuspectPermit.lock
-    if !worker.machine.turn.isIdle, !worker.machine.turn.needsLock(at: now) {
+    if !worker.machine.permit.isIdle, !worker.machine.permit.needsLock(at: now) {
       _ = trial.send(FreeLock(lock: lock, owner: worker.machine.worker), from: worker.instance)
-      worker.machine.turn.lockEnded(at: now)
+      worker.machine.permit.lockEnded(at: now)
     }
-    guard worker.machine.seeksTurn(at: now) else { return }
+    guard worker.machine.seeksPermit(at: now) else { return }
     var request = TakeLock(lock: lock, owner: worker.machine.worker, lease: Int(Self.lease / .milliseconds(1)))
     var state: LockState? = trial.send(request, from: worker.instance).value
     if let mark: LeaseMark = state?.mark, worker.lockWatch.isAbandoned(lock, mark, lease: Self.lease, at: now) {
@@ -152,9 +152,9 @@ package struct CrashTrial {
       state = trial.send(request, from: worker.instance).value
     }
     if state?.isYours == true {
-      worker.machine.turn.lockTaken(expendability, at: now)
+      worker.machine.permit.lockTaken(expendability, at: now)
     } else {
-      worker.machine.turn.lockEnded(at: now)
+      worker.machine.permit.lockEnded(at: now)
     }
   }
 

@@ -116,9 +116,9 @@ package struct JobTrial {
     }
     let sent = instances[i].clock.time(trial.cluster)
     // Only workers die here, and no nodes. `CrashTrial` has the lock of suspects.
-    let turn: SuspectPermit = instances[i].machine.turn
-    if !turn.isIdle, !turn.needsLock(at: sent) { instances[i].machine.turn.lockEnded(at: sent) }
-    if instances[i].machine.seeksTurn(at: sent) { instances[i].machine.turn.lockTaken(.expendable, at: sent) }
+    let turn: SuspectPermit = instances[i].machine.permit
+    if !turn.isIdle, !turn.needsLock(at: sent) { instances[i].machine.permit.lockEnded(at: sent) }
+    if instances[i].machine.seeksPermit(at: sent) { instances[i].machine.permit.lockTaken(.expendable, at: sent) }
     guard !instances[i].machine.isLost(at: sent),
       let request = instances[i].machine.request(at: sent, mayHaveJobs: true)
     else { return }
