@@ -36,7 +36,7 @@ struct ContainerCache: ~Copyable {
     let keyType: ObjectIdentifier
     /// A retained `Holder`, which owns the other two.
     let holder: UnsafeMutableRawPointer
-    let place: Unmanaged<ObjectPosition>
+    let position: Unmanaged<ObjectPosition>
     let storage: ContainerStorage
   }
 
@@ -56,9 +56,9 @@ struct ContainerCache: ~Copyable {
       // A recursive type needs one for each level.
       guard used &>> index & 1 == 0 || entry.storage.hasOneCopy else { continue }
       used |= 1 &<< index
-      entry.place._withUnsafeGuaranteedRef { place in
-        place.index = reader.index
-        place.owner = reader.owner
+      entry.position._withUnsafeGuaranteedRef { position in
+        position.index = reader.index
+        position.owner = reader.owner
       }
       return Unmanaged<Holder<Key>>.fromOpaque(entry.holder)._withUnsafeGuaranteedRef { $0.copy() }
     }
@@ -67,16 +67,16 @@ struct ContainerCache: ~Copyable {
 
   @inline(never)
   private mutating func add<Key>(keyedBy type: Key.Type, for reader: JSONReader) -> KeyedDecodingContainer<Key> {
-    let place: ObjectPosition = reader.place(keyedBy: type)
-    let container: KeyedDecodingContainer<Key> = place.newContainer()
+    let position: ObjectPosition = reader.position(keyedBy: type)
+    let container: KeyedDecodingContainer<Key> = position.newContainer()
     // A program with many types replaces those that this call has not needed.
     if count == Self.countMax, used != .max { evict(at: (~used).trailingZeroBitCount) }
     guard count < Self.countMax, let storage = ContainerStorage(of: container) else { return container }
-    place.keptDocument = nil
+    position.keptDocument = nil
     entries.reserve(count + 1, keeping: count)
     entries.start[count] = Entry(
       keyType: ObjectIdentifier(type), holder: Unmanaged.passRetained(Holder(container)).toOpaque(),
-      place: .passUnretained(place),
+      position: .passUnretained(position),
       storage: storage)
     used |= 1 << count
     count += 1
@@ -97,8 +97,8 @@ struct ContainerCache: ~Copyable {
   @inline(never)
   private mutating func evict(at index: Int) {
     let entry: Entry = entries.start[index]
-    let place: ObjectPosition = entry.place.takeUnretainedValue()
-    place.keptDocument = place.document.takeUnretainedValue()
+    let position: ObjectPosition = entry.position.takeUnretainedValue()
+    position.keptDocument = position.document.takeUnretainedValue()
     count -= 1
     entries.start[index] = entries.start[count]
     used = (used | (used >> count & 1) << index) & ~(1 << count)

@@ -11,7 +11,7 @@
 /// data throws. Defaults apply in records, in ``JSONValueCoder`` and in the arguments of a ``CustomCommand``. Other
 /// decoders require the field. See <doc:Evolving>.
 ///
-/// If you change the initial value later, data that were never written with the field change too.
+/// If you change the initial value later, stored data that still lack the field are read with the new initial value.
 @propertyWrapper
 public struct Default<Value: Codable & Sendable>: Codable, Sendable {
   /// The field's value.
@@ -25,10 +25,10 @@ public struct Default<Value: Codable & Sendable>: Codable, Sendable {
     if DefaultsProbe.isAnyRunning { DefaultsProbe.current?.note(self, owner: owner) }
   }
 
-  /// Reads the value.
+  /// Decodes the wrapped value, which is stored like a field without the wrapper.
   public init(from decoder: any Decoder) throws { wrappedValue = try decoder.singleValueContainer().decode(Value.self) }
 
-  /// Writes the value.
+  /// Encodes the wrapped value like a field without the wrapper.
   public func encode(to encoder: any Encoder) throws {
     var container: any SingleValueEncodingContainer = encoder.singleValueContainer()
     try container.encode(wrappedValue)
@@ -36,17 +36,17 @@ public struct Default<Value: Codable & Sendable>: Codable, Sendable {
 }
 
 extension Default: Equatable where Value: Equatable {
-  /// Compares the values.
+  /// Whether the two wrapped values are equal.
   public static func == (a: Default, b: Default) -> Bool { a.wrappedValue == b.wrappedValue }
 }
 
 extension Default: Hashable where Value: Hashable {
-  /// Hashes the value.
+  /// Hashes the wrapped value.
   public func hash(into hasher: inout Hasher) { hasher.combine(wrappedValue) }
 }
 
 extension Default: CustomStringConvertible {
-  /// That of the value.
+  /// The description of the wrapped value.
   public var description: String { String(describing: wrappedValue) }
 }
 

@@ -44,8 +44,8 @@ struct JSONBuffer: ~Copyable {
     reserve(length)
     let output: UnsafeMutablePointer<UInt8> = start + count
     var rest: UInt64 = value
-    for place in 0..<length {
-      output[length &- 1 &- place] = UInt8(ascii: "0") &+ UInt8(truncatingIfNeeded: rest % 10)
+    for position in 0..<length {
+      output[length &- 1 &- position] = UInt8(ascii: "0") &+ UInt8(truncatingIfNeeded: rest % 10)
       rest /= 10
     }
     count &+= length

@@ -21,10 +21,12 @@ struct JSONReader: Decoder, SingleValueDecodingContainer {
     return document.containers.container(keyedBy: type, for: self)
   }
 
-  func place(keyedBy type: (some CodingKey).Type) -> ObjectPosition { ObjectPosition(self, names: KeyNames(of: type)) }
+  func position(keyedBy type: (some CodingKey).Type) -> ObjectPosition {
+    ObjectPosition(self, names: KeyNames(of: type))
+  }
 
   @inline(never)
-  func newContainer<Key>() -> KeyedDecodingContainer<Key> { place(keyedBy: Key.self).newContainer() }
+  func newContainer<Key>() -> KeyedDecodingContainer<Key> { position(keyedBy: Key.self).newContainer() }
 
   func unkeyedContainer() throws -> any UnkeyedDecodingContainer {
     guard document.tokens[index].kind == .array else {
@@ -61,14 +63,14 @@ struct JSONReader: Decoder, SingleValueDecodingContainer {
 }
 
 extension ObjectPosition {
-  func newContainer<Key>() -> KeyedDecodingContainer<Key> { KeyedDecodingContainer(ObjectReader(place: self)) }
+  func newContainer<Key>() -> KeyedDecodingContainer<Key> { KeyedDecodingContainer(ObjectReader(position: self)) }
 }
 
 /// It is one reference, because the standard library copies it for each field.
 private struct ObjectReader<Key: CodingKey>: KeyedDecodingContainerProtocol {
-  let place: ObjectPosition
+  let position: ObjectPosition
 
-  @inline(__always) var reader: JSONReader { place.reader }
+  @inline(__always) var reader: JSONReader { position.reader }
   var codingPath: [any CodingKey] { reader.codingPath }
 
   var allKeys: [Key] {
@@ -89,8 +91,8 @@ private struct ObjectReader<Key: CodingKey>: KeyedDecodingContainerProtocol {
 
   @inline(__always)
   private func member(_ key: Key, in document: JSONDocument) -> Int? {
-    guard let names: KeyNames = place.names, !document.hasComplexKeys else { return unplannedMember(key) }
-    return document.member(names.name(of: key), of: place.index)
+    guard let names: KeyNames = position.names, !document.hasComplexKeys else { return unplannedMember(key) }
+    return document.member(names.name(of: key), of: position.index)
   }
 
   @inline(never)
@@ -98,7 +100,7 @@ private struct ObjectReader<Key: CodingKey>: KeyedDecodingContainerProtocol {
 
   @inline(__always)
   private func optional<Value: Decodable>(_ type: Value.Type, _ key: Key) throws -> Value? {
-    try place.document._withUnsafeGuaranteedRef { document in
+    try position.document._withUnsafeGuaranteedRef { document in
       guard let member = member(key, in: document), document.tokens[member].kind != .null else { return nil }
       return try document.value(type, at: member)
     }
@@ -109,7 +111,7 @@ private struct ObjectReader<Key: CodingKey>: KeyedDecodingContainerProtocol {
 
   @inline(__always)
   func decode<Value: Decodable>(_ type: Value.Type, forKey key: Key) throws -> Value {
-    try place.document._withUnsafeGuaranteedRef { document in
+    try position.document._withUnsafeGuaranteedRef { document in
       guard let member = member(key, in: document) else { return try missing(type, key) }
       return try document.value(type, at: member)
     }

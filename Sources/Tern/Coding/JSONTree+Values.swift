@@ -31,7 +31,7 @@ extension JSONTree {
     case .custom, .defaulted: try value.encode(to: JSONWriter(tree: self, index: index))
     case .versioned: try setVersioned(index, to: value)
     case .set, .dictionary:
-      // A dictionary whose keys are not strings or integers is an array of keys and values in turns.
+      // A dictionary whose keys are not strings or integers is an array of alternating keys and values.
       nodes[index].entryLength = kind == .set ? 1 : 2
       try value.encode(to: JSONWriter(tree: self, index: index))
     case .date: try setDate(index, to: value)

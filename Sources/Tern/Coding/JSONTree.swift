@@ -1,6 +1,6 @@
 /// The values that a type has encoded. They cannot go straight to the output: keys are sorted, and `Codable` allows
-/// writing to several containers in turns. Keys and scalars are JSON text already, so rendering only copies. Nodes are
-/// addressed by index; the root is 0.
+/// writing to several containers alternately. Keys and scalars are JSON text already, so rendering only copies. Nodes
+/// are addressed by index; the root is 0.
 final class JSONTree: PooledCoder {
   struct Node {
     /// A value that encodes nothing is an empty object, as in Foundation.
@@ -231,10 +231,10 @@ final class JSONTree: PooledCoder {
   @inline(never)
   private func compareWholeKeys(_ first: Int32, _ second: Int32) -> Int {
     let (a, b) = (bytes(nodes[Int(first)].key), bytes(nodes[Int(second)].key))
-    var place: Int = 1
-    while place < min(a.count, b.count) &- 1 {
-      if a[place] != b[place] { return Int(a[place]) &- Int(b[place]) }
-      place &+= 1
+    var position: Int = 1
+    while position < min(a.count, b.count) &- 1 {
+      if a[position] != b[position] { return Int(a[position]) &- Int(b[position]) }
+      position &+= 1
     }
     return a.count &- b.count
   }

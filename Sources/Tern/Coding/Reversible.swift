@@ -10,9 +10,9 @@
 /// Meanwhile, writing a record that the old form cannot hold throws ``TernError/Code/notFinal``. Other values, such as
 /// jobs and the fields of records, use the old form until you remove the conformance. See <doc:Evolving>.
 public protocol Reversible: Versioned where Previous: Encodable {
-  /// Converts to the version before. It must depend on nothing else.
+  /// Converts this value to the previous version. The result must depend on nothing but this value.
   ///
-  /// It need not check for losses: Tern migrates the result again, and compares that with this value.
+  /// The method need not check for losses: Tern migrates the result again, and compares that with this value.
   func reverted() throws -> Previous
 }
 

@@ -1,4 +1,5 @@
-/// A stored type that has changed in a way that defaults do not cover, such as a renamed field or one of another type.
+/// A stored type that has changed in a way that defaults do not cover, such as a renamed field or a field of another
+/// type.
 ///
 /// Keep the old declaration under another name, and convert it:
 ///
@@ -23,16 +24,16 @@
 /// The version is stored in the value: `{"id":7,"names":["Ada"],"tern:version":2}`. Older code can still replace it
 /// with `upsert` or `set`.
 public protocol Versioned: Codable {
-  /// The type of the version before. If it is `Versioned` too, migrations run one after the other. Otherwise it reads
-  /// only `version - 1`.
+  /// The type of the previous version. If that type is `Versioned` too, migrations run one after the other. Otherwise
+  /// it is used only for data of version `version - 1`.
   associatedtype Previous: Decodable
 
-  /// 2 for the first change, and one more for each further change. It is stored in the JSON object, as
-  /// `"tern:version"`.
+  /// The type's version: 2 after the first change, and one more for each further change. It is stored in the JSON
+  /// object as `"tern:version"`.
   static var version: Int { get }
 
-  /// Converts a value of the version before. It must depend on nothing else, since it runs at every read, on every
-  /// instance.
+  /// Converts a value of the previous version. The result must depend on nothing but `old`, since the conversion runs
+  /// at every read, on every instance.
   init(migrating old: Previous) throws
 }
 

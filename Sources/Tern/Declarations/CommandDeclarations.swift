@@ -16,13 +16,13 @@ public protocol _CommandDeclarations: _MustBeString {
   /// The type of a static `keys`.
   associatedtype _StaticKeys: _KeyList = [Bytes]
 
-  /// As declared.
+  /// The command's `name`, with whatever type the program has declared.
   static var name: _Name { get }
-  /// As declared.
+  /// The command's `summary`, with whatever type the program has declared.
   static var summary: _Summary { get }
-  /// As declared.
+  /// The command's `keys`, with whatever type the program has declared.
   var keys: _Keys { get }
-  /// As declared.
+  /// The command's static `keys`, with whatever type the program has declared.
   static var keys: _StaticKeys { get }
 }
 
@@ -30,18 +30,19 @@ public protocol _CommandDeclarations: _MustBeString {
 public protocol _CheckedCommandDeclarations: _CommandDeclarations, _CommandNearMisses, _CommandFunctions
 where _Name: _MustBeString, _Summary: _MustBeString {}
 
-/// Named for the compiler's error message. Commands and jobs conform too, as an enum's `case name` counts as a static
-/// property of its type.
+/// Marks the types that a setting such as `name` may have. The protocol's name appears in the compiler's error message
+/// for any other type. Commands and jobs conform too, because an enum's `case name` counts as a static property of the
+/// enum's type.
 public protocol _MustBeString {}
 extension String: _MustBeString {}
 
-/// A collection that may hold keys.
+/// A type that a command's `keys` may have: an array or a set.
 public protocol _KeyList: Sequence {}
 extension Array: _KeyList {}
 extension Set: _KeyList {}
 
 extension _CommandDeclarations {
-  /// None.
+  /// The default for a command without a static `keys`, which is an empty list.
   @_documentation(visibility: internal)
   public static var keys: [Bytes] { [] }
 
@@ -56,7 +57,8 @@ extension _CommandDeclarations {
   }
 }
 
-/// The types of properties that look like settings of a ``CustomCommand``: see NearMiss.swift in the module Tern.
+/// Lets Tern detect properties that look like settings of a ``CustomCommand`` but have the wrong type, or are not
+/// static. See NearMiss.swift in the module Tern.
 public protocol _CommandNearMisses {
   /// The type of a static `keys`.
   associatedtype _AnyKeys = Never
@@ -67,50 +69,50 @@ public protocol _CommandNearMisses {
   /// The type of an instance's `summary`.
   associatedtype _InstanceSummary = Never
 
-  /// Never called.
+  /// Lets the compiler infer the type of a static `keys`. It is never called.
   @_disfavoredOverload static var keys: _AnyKeys { get throws }
-  /// Never called.
+  /// Lets the compiler infer the type of an instance's `keys`. It is never called.
   @_disfavoredOverload var keys: _InstanceKeys { get throws }
-  /// Never called.
+  /// Lets the compiler infer the type of an instance's `name`. It is never called.
   @_disfavoredOverload var name: _InstanceName { get throws }
-  /// Never called.
+  /// Lets the compiler infer the type of an instance's `summary`. It is never called.
   @_disfavoredOverload var summary: _InstanceSummary { get throws }
 }
 
 extension _CommandNearMisses {
-  /// A placeholder.
+  /// A placeholder that satisfies the requirement for a static `keys`. It is never called.
   @_implements(_CommandNearMisses,keys)
   public static var _anyKeys: _AnyKeys { get throws { throw NearMiss() } }
-  /// A placeholder.
+  /// A placeholder that satisfies the requirement for an instance's `keys`. It is never called.
   @_implements(_CommandNearMisses,keys)
   public var _instanceKeys: _InstanceKeys { get throws { throw NearMiss() } }
-  /// A placeholder.
+  /// A placeholder that satisfies the requirement for an instance's `name`. It is never called.
   @_implements(_CommandNearMisses,name)
   public var _instanceName: _InstanceName { get throws { throw NearMiss() } }
-  /// A placeholder.
+  /// A placeholder that satisfies the requirement for an instance's `summary`. It is never called.
   @_implements(_CommandNearMisses,summary)
   public var _instanceSummary: _InstanceSummary { get throws { throw NearMiss() } }
 }
 
-/// The results of functions that look like settings of a ``CustomCommand``. One protocol cannot have a function and a
-/// property of one name.
+/// Lets Tern detect functions that look like settings of a ``CustomCommand``, which must be properties. It is a
+/// separate protocol, because one protocol cannot have a function and a property of the same name.
 public protocol _CommandFunctions {
-  /// The type of `name()`.
+  /// The result type of a static `name()`.
   associatedtype _NameResult: _MustBeString = Never
-  /// The type of `keys()`.
+  /// The result type of an instance's `keys()`.
   associatedtype _KeysResult: _KeyList = [Never]
 
-  /// Never called.
+  /// Lets the compiler infer the result type of a static `name()`. It is never called.
   @_disfavoredOverload static func name() throws -> _NameResult
-  /// Never called.
+  /// Lets the compiler infer the result type of an instance's `keys()`. It is never called.
   @_disfavoredOverload func keys() throws -> _KeysResult
 }
 
 extension _CommandFunctions {
-  /// A placeholder.
+  /// A placeholder that satisfies the requirement for a static `name()`. It is never called.
   @_implements(_CommandFunctions,name())
   public static func _nameFunction() throws -> _NameResult { throw NearMiss() }
-  /// A placeholder.
+  /// A placeholder that satisfies the requirement for an instance's `keys()`. It is never called.
   @_implements(_CommandFunctions,keys())
   public func _keysFunction() throws -> _KeysResult { throw NearMiss() }
 }

@@ -5,9 +5,9 @@ public protocol _RecordDeclarations {
   /// The type of `indexes`.
   associatedtype _Indexes: _IndexList = [RecordIndex<Self>]
 
-  /// As declared.
+  /// The record type's `collectionName`, with whatever type the program has declared.
   static var collectionName: _CollectionName { get }
-  /// As declared.
+  /// The record type's `indexes`, with whatever type the program has declared.
   @_disfavoredOverload static var indexes: _Indexes { get }
 }
 
@@ -15,7 +15,7 @@ public protocol _RecordDeclarations {
 public protocol _CheckedRecordDeclarations: _RecordDeclarations, _RecordNearMisses, _RecordFunctions
 where _CollectionName: _MustBeString {}
 
-/// A value that may hold indexes.
+/// A type that `indexes` may have: an index, or an array or an optional of such types.
 public protocol _IndexList {}
 extension RecordIndex: _IndexList {}
 extension Array: _IndexList where Element: _IndexList {}
@@ -37,7 +37,8 @@ extension _RecordDeclarations {
   }
 }
 
-/// The types of properties that look like settings of a ``Record``: see NearMiss.swift in the module Tern.
+/// Lets Tern detect properties that look like settings of a ``Record`` but have the wrong name or type, or are not
+/// static. See NearMiss.swift in the module Tern.
 public protocol _RecordNearMisses {
   /// The type of a static `indexes`.
   associatedtype _AnyIndexes = Never
@@ -52,72 +53,72 @@ public protocol _RecordNearMisses {
   /// The type of an instance's `isEvictable`.
   associatedtype _InstanceIsEvictable = Never
 
-  /// Never called.
+  /// Lets the compiler infer the type of a static `indexes`. It is never called.
   @_disfavoredOverload static var indexes: _AnyIndexes { get throws }
-  /// Never called.
+  /// Lets the compiler infer the type of a static `indices`. It is never called.
   @_disfavoredOverload static var indices: _AnyIndices { get throws }
-  /// Never called.
+  /// Lets the compiler infer the type of a static `isEvictable`. It is never called.
   @_disfavoredOverload static var isEvictable: _AnyIsEvictable { get throws }
-  /// Never called.
+  /// Lets the compiler infer the type of an instance's `indexes`. It is never called.
   @_disfavoredOverload var indexes: _InstanceIndexes { get throws }
-  /// Never called.
+  /// Lets the compiler infer the type of an instance's `collectionName`. It is never called.
   @_disfavoredOverload var collectionName: _InstanceCollectionName { get throws }
-  /// Never called.
+  /// Lets the compiler infer the type of an instance's `isEvictable`. It is never called.
   @_disfavoredOverload var isEvictable: _InstanceIsEvictable { get throws }
 }
 
 extension _RecordNearMisses {
-  /// A placeholder.
+  /// A placeholder that satisfies the requirement for a static `indexes`. It is never called.
   @_implements(_RecordNearMisses,indexes)
   public static var _anyIndexes: _AnyIndexes { get throws { throw NearMiss() } }
-  /// A placeholder.
+  /// A placeholder that satisfies the requirement for a static `indices`. It is never called.
   @_implements(_RecordNearMisses,indices)
   public static var _anyIndices: _AnyIndices { get throws { throw NearMiss() } }
-  /// A placeholder.
+  /// A placeholder that satisfies the requirement for a static `isEvictable`. It is never called.
   @_implements(_RecordNearMisses,isEvictable)
   public static var _anyIsEvictable: _AnyIsEvictable { get throws { throw NearMiss() } }
-  /// A placeholder.
+  /// A placeholder that satisfies the requirement for an instance's `indexes`. It is never called.
   @_implements(_RecordNearMisses,indexes)
   public var _instanceIndexes: _InstanceIndexes { get throws { throw NearMiss() } }
-  /// A placeholder.
+  /// A placeholder that satisfies the requirement for an instance's `collectionName`. It is never called.
   @_implements(_RecordNearMisses,collectionName)
   public var _instanceCollectionName: _InstanceCollectionName { get throws { throw NearMiss() } }
-  /// A placeholder.
+  /// A placeholder that satisfies the requirement for an instance's `isEvictable`. It is never called.
   @_implements(_RecordNearMisses,isEvictable)
   public var _instanceIsEvictable: _InstanceIsEvictable { get throws { throw NearMiss() } }
 }
 
-/// The results of functions that look like settings of a ``Record``. One protocol cannot have a function and a property
-/// of one name.
+/// Lets Tern detect functions that look like settings of a ``Record``, which must be properties. It is a separate
+/// protocol, because one protocol cannot have a function and a property of the same name.
 public protocol _RecordFunctions {
-  /// The type of `indexes()`.
+  /// The result type of a static `indexes()`.
   associatedtype _IndexesResult: _IndexList = Never
-  /// The type of `collectionName()`.
+  /// The result type of a static `collectionName()`.
   associatedtype _CollectionNameResult: _MustBeString = Never
-  /// The type of `isEvictable()`.
+  /// The result type of a static `isEvictable()`.
   associatedtype _IsEvictableResult: _MustBeBool = Never
 
-  /// Never called.
+  /// Lets the compiler infer the result type of a static `indexes()`. It is never called.
   @_disfavoredOverload static func indexes() throws -> _IndexesResult
-  /// Never called.
+  /// Lets the compiler infer the result type of a static `collectionName()`. It is never called.
   @_disfavoredOverload static func collectionName() throws -> _CollectionNameResult
-  /// Never called.
+  /// Lets the compiler infer the result type of a static `isEvictable()`. It is never called.
   @_disfavoredOverload static func isEvictable() throws -> _IsEvictableResult
 }
 
-/// Keeps functions with other results apart.
+/// Marks `Bool`, so that an `isEvictable()` with another result type is not taken for a misdeclared setting.
 public protocol _MustBeBool {}
 extension Bool: _MustBeBool {}
 extension Never: _IndexList, _MustBeBool, _MustBeString {}
 
 extension _RecordFunctions {
-  /// A placeholder.
+  /// A placeholder that satisfies the requirement for a static `indexes()`. It is never called.
   @_implements(_RecordFunctions,indexes())
   public static func _indexesFunction() throws -> _IndexesResult { throw NearMiss() }
-  /// A placeholder.
+  /// A placeholder that satisfies the requirement for a static `collectionName()`. It is never called.
   @_implements(_RecordFunctions,collectionName())
   public static func _collectionNameFunction() throws -> _CollectionNameResult { throw NearMiss() }
-  /// A placeholder.
+  /// A placeholder that satisfies the requirement for a static `isEvictable()`. It is never called.
   @_implements(_RecordFunctions,isEvictable())
   public static func _isEvictableFunction() throws -> _IsEvictableResult { throw NearMiss() }
 }

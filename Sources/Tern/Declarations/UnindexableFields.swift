@@ -1,7 +1,7 @@
 /// If a type in a parameter pack lacks a conformance, the compiler says "failed to produce diagnostic". It falls back
 /// on these overloads instead, and prints their message.
 extension Record {
-  /// Explains why a field cannot be indexed.
+  /// An unavailable overload that makes the compiler explain why a field cannot be indexed.
   @available(
     *, unavailable,
     message: "each field's type must conform to Indexable, as in 'enum State: String, Codable, Indexable'"
@@ -11,7 +11,7 @@ extension Record {
     RecordIndex(fields: [], isUnique: false)
   }
 
-  /// Explains why a field cannot be indexed.
+  /// An unavailable overload that makes the compiler explain why a field cannot be indexed.
   @available(
     *, unavailable,
     message: "each field's type must conform to Indexable, as in 'enum State: String, Codable, Indexable'"
@@ -21,7 +21,7 @@ extension Record {
     RecordIndex(fields: [], isUnique: true)
   }
 
-  /// Explains why a field cannot be indexed.
+  /// An unavailable overload that makes the compiler explain why a field cannot be indexed.
   @available(
     *, unavailable,
     message: "the key's type must conform to RecordID, and each other field's type must conform to Indexable"

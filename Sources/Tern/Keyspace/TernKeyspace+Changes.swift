@@ -3,11 +3,12 @@ internal import TernNode
 
 /// Snapshots and the change feed: see <doc:Transactions#Snapshots>.
 extension TernKeyspace {
-  /// All databases at one moment, for work that outlasts a read closure. It is as fresh and as final as a read.
+  /// Returns a snapshot of all databases at one moment, for work that outlasts a read closure. The snapshot is as fresh
+  /// as a read, and as safe from being undone by a failover.
   ///
-  /// - Throws: as a read; ``TernError/Code/refused`` on a Redis Cluster.
+  /// - Throws: the errors of a read; ``TernError/Code/refused`` on a Redis Cluster.
   public func snapshot(fileID: StaticString = #fileID, line: UInt = #line) async throws -> Snapshot {
-    place(at: CallSite(fileID, line), named: "snapshot")?.add(1, to: .calls)
+    callSite(at: CallSite(fileID, line), named: "snapshot")?.add(1, to: .calls)
     if case .node(let leader, _) = backend {
       leader.obstacles?.noteMissing("snapshots of the node", advice: "use a read closure")
     }
@@ -18,15 +19,16 @@ extension TernKeyspace {
     }
   }
 
-  /// The changes of keys in all databases, in the order of the log, each exactly once. It begins after all writes that
-  /// have returned, or at `position`. The sequence ends when the node stops. It throws ``TernError/Code/tooOld`` if
-  /// its consumer has fallen further behind than the log reaches (<doc:Limits>). One task may use it at a time.
+  /// Returns a sequence of the changes of keys in all databases, in the order of the log, each exactly once. The
+  /// sequence begins after all writes that have returned, or at `position`. The sequence ends when the node stops. It
+  /// throws ``TernError/Code/tooOld`` if its consumer has fallen further behind than the log reaches (<doc:Limits>).
+  /// One task may use it at a time.
   ///
   /// - Parameters:
   ///   - pattern: a glob for keys, as in `KEYS`. Changes of whole databases are always delivered.
-  ///   - position: a ``Change/position`` from any instance of the cluster; nil: start now.
+  ///   - position: a ``Change/position`` from any instance of the cluster, or nil to start now.
   ///   - values: adds the key's whole value before and after each change. It cannot be combined with a position.
-  /// - Throws: as a read; ``TernError/Code/tooOld``; ``TernError/Code/refused`` on a Redis Cluster.
+  /// - Throws: the errors of a read; ``TernError/Code/tooOld``; ``TernError/Code/refused`` on a Redis Cluster.
   public nonisolated(nonsending) func changes(
     matching pattern: some KeyspaceBytes = "*", from position: ChangePosition? = nil, values: Bool = false,
     fileID: StaticString = #fileID, line: UInt = #line
@@ -35,9 +37,10 @@ extension TernKeyspace {
     return try await openFeed(request, at: CallSite(fileID, line)).changes
   }
 
-  /// A ``snapshot(fileID:line:)``, and all changes after it.
+  /// Returns a snapshot of all databases (``snapshot(fileID:line:)``), and a sequence of all changes after that
+  /// snapshot.
   ///
-  /// - Throws: as ``changes(matching:from:values:fileID:line:)``.
+  /// - Throws: the errors of ``changes(matching:from:values:fileID:line:)``.
   public nonisolated(nonsending) func snapshotWithChanges(
     matching pattern: some KeyspaceBytes = "*", values: Bool = false,
     fileID: StaticString = #fileID, line: UInt = #line
@@ -48,7 +51,7 @@ extension TernKeyspace {
   }
 
   private func openFeed(_ request: FeedRequest, at site: CallSite) async throws -> OpenedFeed {
-    place(at: site, named: "changes")?.add(1, to: .calls)
+    callSite(at: site, named: "changes")?.add(1, to: .calls)
     return try await takeCommitted { host in
       let feed: OpenedFeed = try request.open(on: host)
       return (feed, feed.logEnd)

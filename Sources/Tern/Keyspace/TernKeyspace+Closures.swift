@@ -11,10 +11,10 @@ extension TernKeyspace {
   ///
   /// - Parameter body: runs under this node's lock, and again after a conflict. Keep it short, and change nothing
   ///   except through `db`.
-  /// - Throws: errors of `body`; ``TernError/Code/conflict`` or ``TernError/Code/unavailable`` if the time is over;
-  ///   ``TernError/Code/unknownCommand`` if the leader is not an instance of the program; `CancellationError`. Nothing
-  ///   was applied in these cases. ``TernError/Code/outcomeUnknown``: a reply was lost, and no leader could be asked
-  ///   before the time was over or the task was cancelled.
+  /// - Throws: errors of `body`; ``TernError/Code/conflict`` or ``TernError/Code/unavailable`` if the time limit has
+  ///   passed; ``TernError/Code/unknownCommand`` if the leader is not an instance of the program; `CancellationError`.
+  ///   Nothing was applied in these cases. ``TernError/Code/outcomeUnknown``: a reply was lost, and no leader could be
+  ///   asked before the time limit passed or the task was cancelled.
   @discardableResult
   public nonisolated(nonsending) func transaction<Value>(
     fileID: StaticString = #fileID, line: UInt = #line, _ body: (borrowing Writer) throws -> Value
@@ -26,8 +26,9 @@ extension TernKeyspace {
   /// Runs a closure as one transaction, at most once for `id`, so that a client may repeat its request. Once it has
   /// committed, a call with the same id gets its result and changes nothing. A closure that has thrown runs again.
   ///
-  /// - Parameter lifetime: how long the result is kept, under a key of its own.
-  /// - Throws: as without an id. After ``TernError/Code/outcomeUnknown``, call again.
+  /// - Parameter lifetime: how long the result is kept, under a key of its own. The default is one hour.
+  /// - Throws: the errors of a transaction without an id. After ``TernError/Code/outcomeUnknown``, call again with the
+  ///   same id.
   @discardableResult
   public nonisolated(nonsending) func transaction<Value: Codable>(
     once id: some KeyspaceBytes, rememberedFor lifetime: Duration = .seconds(3600), fileID: StaticString = #fileID,
@@ -37,7 +38,8 @@ extension TernKeyspace {
     return try await leader.transaction(once: id, rememberedFor: lifetime, fileID: fileID, line: line, body)
   }
 
-  /// Runs a closure without a result as one transaction, at most once for `id`.
+  /// Runs a closure without a result as one transaction, at most once for `id`. Once it has committed, a call with the
+  /// same id changes nothing, on any instance, until `lifetime` has passed. A closure that has thrown runs again.
   @_disfavoredOverload
   public nonisolated(nonsending) func transaction(
     once id: some KeyspaceBytes, rememberedFor lifetime: Duration = .seconds(3600), fileID: StaticString = #fileID,
@@ -51,7 +53,8 @@ extension TernKeyspace {
   /// every instance can call this at every start. See <doc:Transactions#Migrations>.
   ///
   /// - Returns: whether this call has applied the closure.
-  /// - Throws: as a transaction; ``TernError/Code/configuration`` if the name belongs to a change in batches.
+  /// - Throws: the errors of a transaction; ``TernError/Code/configuration`` if the name belongs to a change in
+  ///   batches.
   @discardableResult
   public nonisolated(nonsending) func migrate(
     _ name: String, fileID: StaticString = #fileID, line: UInt = #line, _ body: (borrowing Writer) throws -> Void
@@ -106,8 +109,9 @@ extension TernKeyspace {
       consistency, within: host.readLimit, database: database, fileID: site.file, line: site.line, body)
   }
 
-  /// The result of a closure, and a new one whenever a committed change touches the keys or index ranges that it has
-  /// read. The first result is as fresh as that of a read. See <doc:Reading#Watch-the-result>.
+  /// Returns a sequence that delivers the result of a closure, and a new result whenever a committed change touches the
+  /// keys or index ranges that the closure has read. The first result is as fresh as that of a read. See
+  /// <doc:Reading#Watch-the-result>.
   ///
   /// - Parameter body: runs on a snapshot, any number of times. The passing of time alone does not make it run.
   public func observe<Value: Sendable>(

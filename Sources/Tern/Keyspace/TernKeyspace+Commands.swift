@@ -2,11 +2,11 @@ internal import TernEngine
 
 /// Single commands. All typed methods end here.
 extension TernKeyspace {
-  /// Runs one command.
+  /// Runs one typed command, and returns its result.
   ///
   /// - Throws: the command's error reply. ``TernError/Code/unavailable``: no leader accepted it in time, and nothing
-  ///   was applied. ``TernError/Code/outcomeUnknown``: it was sent, and the time was over or the task was cancelled
-  ///   before its outcome was known. See also <doc:TypedCommands#Errors>.
+  ///   was applied. ``TernError/Code/outcomeUnknown``: the command was sent, and the time limit passed or the task was
+  ///   cancelled before its outcome was known. See also <doc:TypedCommands#Errors>.
   @discardableResult @inline(never) @_semantics("optimize.sil.specialize.generic.never")
   public func run<Value>(
     _ command: KeyspaceCommand<Value>, fileID: StaticString = #fileID, line: UInt = #line
@@ -27,13 +27,13 @@ extension TernKeyspace {
     guard let replies: [Result<Reply, TernError>] = try await olderReplies(to: [command.request]) else {
       return try await adjusted(to: [command.request]).leader.run(command)
     }
-    if let site: CallSite = command.request.site { place(at: site, named: command.request.name)?.add(1, to: .calls) }
+    if let site: CallSite = command.request.site { callSite(at: site, named: command.request.name)?.add(1, to: .calls) }
     return try command.decoded(replies.first) { false }.get()
   }
 
   /// Runs any command by its words, such as one without a method: `store.command("OBJECT", "FREQ", key)`.
   ///
-  /// - Throws: as a typed command. Commands about connections, such as `AUTH` and `MULTI`, are refused.
+  /// - Throws: the errors of a typed command. Commands about connections, such as `AUTH` and `MULTI`, are refused.
   @discardableResult
   public nonisolated(nonsending) func command(
     _ name: String, _ arguments: any KeyspaceBytes..., fileID: StaticString = #fileID, line: UInt = #line
@@ -44,7 +44,7 @@ extension TernKeyspace {
 
   /// Runs a Lua script as one transaction. See <doc:Scripts>.
   ///
-  /// - Throws: as a typed command, and the errors that the script raises.
+  /// - Throws: the errors of a typed command, and the errors that the script raises.
   @discardableResult
   public nonisolated(nonsending) func eval<Value: ReplyConvertible>(
     _ script: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [],
@@ -55,7 +55,7 @@ extension TernKeyspace {
 
   /// Calls a function of a Lua library. See <doc:Scripts>.
   ///
-  /// - Throws: as a typed command, and the errors that the function raises.
+  /// - Throws: the errors of a typed command, and the errors that the function raises.
   @discardableResult
   public nonisolated(nonsending) func call<Value: ReplyConvertible>(
     function: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [],
@@ -67,7 +67,7 @@ extension TernKeyspace {
   /// Runs a command that waits for elements. The statistics count it, but not its wait, which is not a fault.
   func executeWaiting(_ request: KeyspaceRequest, fileID: StaticString, line: UInt) async throws -> Reply {
     try checkOptions()
-    place(at: CallSite(fileID, line), named: request.name)?.add(1, to: .calls)
+    callSite(at: CallSite(fileID, line), named: request.name)?.add(1, to: .calls)
     return try await adjusted(to: [request]).leader.executeWaiting(request.at(fileID, line))
   }
 
@@ -87,7 +87,7 @@ extension TernKeyspace {
   }
 
   /// The row of a command in the statistics; nil in a simulation and on a Redis Cluster, which keep none.
-  func place(at site: CallSite, named name: String) -> CallSiteHandle? {
+  func callSite(at site: CallSite, named name: String) -> CallSiteHandle? {
     guard case .node(let leader, _) = backend else { return nil }
     return leader.node.places.place(at: site, command: name)
   }
@@ -96,11 +96,11 @@ extension TernKeyspace {
   nonisolated(nonsending) func measuring<Value>(
     _ name: String, at site: CallSite, _ call: nonisolated(nonsending) () async throws -> Value
   ) async throws -> Value {
-    let place: CallSiteHandle? = place(at: site, named: name)
+    let callSite: CallSiteHandle? = callSite(at: site, named: name)
     let began: Int = CallSiteHandle.now
-    place?.add(1, to: .calls)
+    callSite?.add(1, to: .calls)
     // The row is valid only while the node is alive.
-    defer { withExtendedLifetime(self) { place?.noteEnd(since: began, running: 0) } }
+    defer { withExtendedLifetime(self) { callSite?.noteEnd(since: began, running: 0) } }
     return try await call()
   }
 }

@@ -7,8 +7,8 @@ extension TernKeyspace {
   /// ``TernError/Code/configuration``, and so does a later ``Node/start()``.
   ///
   /// - Parameters:
-  ///   - name: is the same in every version of your program, and not case-sensitive. For Redis clients, a name without
-  ///     a dot gets the prefix `APP.`.
+  ///   - name: must be the same in every version of your program, and is not case-sensitive. For Redis clients, a name
+  ///     without a dot gets the prefix `APP.`.
   ///   - errorTypes: the `Codable` errors of `body` that are private or local types. Others need not be listed.
   ///   - body: runs under the leader's lock, so keep it short. **Values that it captures are the leader's.** Pass
   ///     everything that belongs to a call as an argument.
@@ -19,7 +19,9 @@ extension TernKeyspace {
     Procedure(named: name, throwing: errorTypes, in: self, result: .codable, body: body)
   }
 
-  /// Declares a procedure without a result.
+  /// Declares a closure without a result that runs on the leader, as one transaction. Declare it once on every
+  /// instance, and keep the value. `body` runs under the leader's lock, and values that it captures are the leader's.
+  /// See ``Procedure``.
   @_disfavoredOverload
   public func procedure<each Argument: Codable & Sendable>(
     _ name: String, throwing errorTypes: any (Codable & Error).Type...,
@@ -28,8 +30,8 @@ extension TernKeyspace {
     Procedure(named: name, throwing: errorTypes, in: self, result: .nothing, body: body)
   }
 
-  /// Makes commands of the program known. Call it on every instance, before the node starts: see ``Node/register(_:)``.
-  /// A Redis Cluster needs no registration.
+  /// Registers the program's custom commands. Call it on every instance, before the node starts: see
+  /// ``Node/register(_:)``. A Redis Cluster needs no registration.
   public func register(_ commands: any CustomCommand.Type...) {
     guard let store: any KeyspaceTransacting = backend.host?.store else { return }
     for command in commands { store.register(command) }
@@ -37,8 +39,8 @@ extension TernKeyspace {
 
   /// Runs a command of the program on the leader, as one transaction.
   ///
-  /// - Throws: as a typed command. An error of the command arrives as a ``TernError`` with its text, and nothing was
-  ///   changed. ``TernError/Code/unknownCommand``: the command is not registered, here or on the leader.
+  /// - Throws: the errors of a typed command. An error of the command arrives as a ``TernError`` with its text, and
+  ///   nothing was changed. ``TernError/Code/unknownCommand``: the command is not registered, here or on the leader.
   @discardableResult
   public func run<Command: CustomCommand>(
     _ command: Command, fileID: StaticString = #fileID, line: UInt = #line
@@ -47,13 +49,15 @@ extension TernKeyspace {
     return try await measuring(Command.name, at: CallSite(fileID, line)) { try await leader.run(command) }
   }
 
-  /// Runs a command of the program at most once for `id`. Once it has run, a call with the same id gets its result and
-  /// changes nothing, on any instance. A command that has thrown runs again.
+  /// Runs a command of the program at most once for `id`. Once it has run, a call with the same id gets the stored
+  /// result and changes nothing, on any instance. A command that has thrown runs again.
   ///
   /// - Parameters:
-  ///   - id: belongs to this command with these arguments. With others, the call throws ``TernError/Code/other``.
-  ///   - lifetime: how long the result is kept, under a key of its own.
-  /// - Throws: as without an id. After ``TernError/Code/outcomeUnknown``, call again.
+  ///   - id: identifies this command with these arguments. If the id was used with another command or other arguments,
+  ///     the call throws ``TernError/Code/other``.
+  ///   - lifetime: how long the result is kept, under a key of its own. The default is one hour.
+  /// - Throws: the errors of running the command without an id. After ``TernError/Code/outcomeUnknown``, call again
+  ///   with the same id.
   @discardableResult
   public nonisolated(nonsending) func run<Command: CustomCommand>(
     _ command: Command, once id: some KeyspaceBytes, rememberedFor lifetime: Duration = .seconds(3600),

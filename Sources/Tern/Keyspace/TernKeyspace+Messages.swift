@@ -4,14 +4,15 @@ internal import TernNode
 extension TernKeyspace {
   /// Publishes a message to the subscribers on all instances, and returns when it is committed.
   ///
-  /// - Throws: as a typed command; ``TernError/Code/notEncodable``.
+  /// - Throws: the errors of a typed command; ``TernError/Code/notEncodable``.
   public nonisolated(nonsending) func publish<Value: Encodable>(
     _ message: Value, to channel: MessageChannel<Value>, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws {
     try await run(.publish(message, to: channel, coder: coder), fileID: fileID, line: line)
   }
 
-  /// Publishes a message to the channel with this name.
+  /// Publishes a message to the subscribers of the channel with this name, on all instances, and returns when it is
+  /// committed.
   public nonisolated(nonsending) func publish<Value: Encodable>(
     _ message: Value, to channel: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws {
@@ -48,13 +49,13 @@ extension TernKeyspace {
     try await subscribe(toAll: [MessageChannel<Value>(channel)], buffer: buffer, fileID: fileID, line: line)
   }
 
-  /// Subscribes to several channels. Their messages keep their common order.
+  /// Subscribes to several channels at once. Messages keep their order across these channels.
   public func subscribe<Value: Decodable>(
     toAll channels: [MessageChannel<Value>], buffer: MessageBuffer = MessageBuffer(),
     fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> MessageSubscription<Value> {
     try checkOptions()
-    place(at: CallSite(fileID, line), named: "subscribe")?.add(1, to: .calls)
+    callSite(at: CallSite(fileID, line), named: "subscribe")?.add(1, to: .calls)
     return drivingSimulation(try await leader.subscribe(toAll: channels, buffer: buffer))
   }
 
@@ -64,7 +65,7 @@ extension TernKeyspace {
     fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> MessageSubscription<Value> {
     try checkOptions()
-    place(at: CallSite(fileID, line), named: "subscribe")?.add(1, to: .calls)
+    callSite(at: CallSite(fileID, line), named: "subscribe")?.add(1, to: .calls)
     return drivingSimulation(try await leader.subscribe(matching: pattern, as: type, buffer: buffer))
   }
 

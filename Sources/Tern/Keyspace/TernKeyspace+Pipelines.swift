@@ -3,10 +3,10 @@ extension TernKeyspace {
   /// Runs commands in order, and returns their results.
   ///
   /// They run as between `MULTI` and `EXEC`: no other write or read comes between them, and a failover keeps all or
-  /// none. As in Redis, a command that fails does not undo the others. For that, use a transaction.
+  /// none. As in Redis, a command that fails does not undo the others. To undo them, use a transaction.
   ///
-  /// - Throws: the error of the first command that has failed. ``TernError/isOutcomeUnknown`` is set if another of
-  ///   its commands writes. If a command is malformed, none runs. Also the errors of a single command.
+  /// - Throws: the error of the first command that has failed. ``TernError/isOutcomeUnknown`` is set if another command
+  ///   of the pipeline writes. If a command is malformed, none runs. Also the errors of a single command.
   @discardableResult
   public func pipeline<each Value>(
     _ commands: repeat KeyspaceCommand<each Value>, fileID: StaticString = #fileID, line: UInt = #line
@@ -17,7 +17,10 @@ extension TernKeyspace {
     return (repeat try replies.nextValue(of: each commands))
   }
 
-  /// Runs any number of commands with one type of result as a pipeline.
+  /// Runs an array of commands with the same result type in order, as between `MULTI` and `EXEC`, and returns their
+  /// results. A command that fails does not undo the others.
+  ///
+  /// - Throws: the error of the first command that has failed; the errors of a single command.
   @discardableResult
   public func pipeline<Value>(
     _ commands: [KeyspaceCommand<Value>], fileID: StaticString = #fileID, line: UInt = #line

@@ -64,7 +64,7 @@ extension TernKeyspace {
     try await run(.hset(key, data: [.init(field: field, value: value)]), fileID: fileID, line: line) > 0
   }
 
-  /// Whether the set at `key` has a member.
+  /// Whether the set at `key` contains `member`.
   public func contains(
     _ key: some KeyspaceBytes, member: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Bool {
@@ -137,7 +137,7 @@ extension TernKeyspace {
     return try bytes.map { try coder.value(Value.self, in: $0, at: key.name) }
   }
 
-  /// The decoded value at `key`, or nil if there is none. Its lifetime becomes `lifetime`.
+  /// The decoded value at `key`, or nil if there is none. The call also sets the key to expire after `lifetime`.
   ///
   /// - Throws: ``TernError/Code/notConvertible`` if the ``coder`` cannot read it.
   public nonisolated(nonsending) func get<Value: Decodable>(
@@ -168,8 +168,8 @@ extension TernKeyspace {
     try await set(key.name, coder.bytes(of: value), expiresIn: lifetime, fileID: fileID, line: line)
   }
 
-  /// Reads, changes and writes the value at `key`; nil removes it. Returns the new value. The key keeps its lifetime,
-  /// and stored fields that `Value` does not know survive (<doc:Evolving>).
+  /// Reads, changes and writes the value at `key`. If `change` leaves nil, the key is removed. Returns the new value.
+  /// The key keeps its lifetime, and stored fields that `Value` does not know survive (<doc:Evolving>).
   ///
   /// - Parameter change: runs again if another write has changed the value meanwhile, so it must have no side effects.
   /// - Throws: errors of `change`, and those of a transaction.

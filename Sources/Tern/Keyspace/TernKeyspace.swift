@@ -9,7 +9,7 @@
 ///
 /// Every call works on a single node and on each instance of a cluster. A read sees all writes that have returned
 /// anywhere. A write is applied once, and returns when it is durable. A call waits for the node's start and through a
-/// failover, until its time limit. In a cluster, these promises need a quorum: see <doc:Durability>.
+/// failover, until its time limit. In a cluster, these guarantees need a quorum: see <doc:Durability>.
 ///
 /// The parameters `fileID` and `line` identify a call in the statistics (<doc:SlowCalls>). Leave them out.
 public struct TernKeyspace: Sendable {
@@ -48,16 +48,17 @@ public struct TernKeyspace: Sendable {
 
   // MARK: modified copies
 
-  /// A copy whose reads may return older data, so that they need no leader: see <doc:AnyNode#When-old-data-will-do>.
-  /// Its writes and transactions are unchanged.
+  /// A copy whose reads may return older data, if `consistency` allows that, and then need no leader: see
+  /// <doc:AnyNode#When-old-data-will-do>. Its writes and transactions are unchanged.
   public func with(consistency: ReadConsistency) -> TernKeyspace {
     var copy: TernKeyspace = self
     copy.consistency = consistency
     return copy
   }
 
-  /// A copy that uses another database. Records, services, snapshots and change feeds need the copy of database 0, and
-  /// a Redis Cluster has no other: such calls throw ``TernError/Code/noSuchDatabase``.
+  /// A copy that uses another database. Records, services, snapshots and change feeds need a keyspace for database 0,
+  /// and a Redis Cluster has only that database. With another database, such calls throw
+  /// ``TernError/Code/noSuchDatabase``.
   public func with(database: Int) -> TernKeyspace {
     var copy: TernKeyspace = changingOptions { $0.database = database }
     copy.database = database
@@ -90,7 +91,8 @@ public struct TernKeyspace: Sendable {
 }
 
 extension Node {
-  /// This node's data, with calls that are right on every instance of a cluster. You can get it before the node starts.
+  /// This node's data, with calls that work correctly on every instance of a cluster. You can get the value before the
+  /// node starts.
   public var keyspace: TernKeyspace {
     let leader: Leader = self.leader
     return TernKeyspace(backend: .node(leader, host: leader.staying))
@@ -103,6 +105,7 @@ extension KeyspaceTransacting {
 }
 
 extension RedisClusterKeyspace {
-  /// The servers' data, as the type that ``Node/keyspace`` has. <doc:Growing> lists the calls that differ there.
+  /// The data on the Redis Cluster's servers, with the same interface as ``Node/keyspace``. <doc:Growing> lists the
+  /// calls that differ on a Redis Cluster.
   public var keyspace: TernKeyspace { TernKeyspace(backend: .cluster(self)) }
 }

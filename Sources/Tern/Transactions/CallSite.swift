@@ -1,4 +1,4 @@
-/// The place of a closure or a command in the source. Created for each of them, so it must cost nothing.
+/// The file and line of a closure or a command in the source. One is created for every call, so it must cost nothing.
 package struct CallSite: Sendable, CustomStringConvertible {
   package let file: StaticString
   package let line: UInt
@@ -8,12 +8,12 @@ package struct CallSite: Sendable, CustomStringConvertible {
     self.line = line
   }
 
-  /// For a call that cannot know its place.
+  /// For a call that cannot know its file and line.
   static var unknown: CallSite { CallSite("Tern/", 0) }
 
   package var description: String { "\(file):\(line)" }
 
-  /// Methods of this package make calls, too. Their places would not help anyone.
+  /// Methods of this package make calls, too. Their call sites would not help anyone.
   var isInProgram: Bool { file.withUTF8Buffer { name in !Self.modules.contains { name.starts(with: $0.utf8) } } }
 
   private static let modules: [String] = [

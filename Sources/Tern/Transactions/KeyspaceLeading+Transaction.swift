@@ -18,9 +18,11 @@ extension KeyspaceLeading {
   /// result and changes nothing, on any instance. A closure that has thrown runs again.
   ///
   /// - Parameters:
-  ///   - id: such as the idempotency key of a request. On a Redis Cluster it needs the hash tag of the closure's keys.
-  ///   - lifetime: how long the result is kept, under a key of its own.
-  /// - Throws: as without an id. After ``TernError/Code/outcomeUnknown``, call again.
+  ///   - id: identifies the transaction, such as the idempotency key of a request. On a Redis Cluster it needs the hash
+  ///     tag of the closure's keys.
+  ///   - lifetime: how long the result is kept, under a key of its own. The default is one hour.
+  /// - Throws: the errors of a transaction without an id. After ``TernError/Code/outcomeUnknown``, call again with the
+  ///   same id.
   @discardableResult
   public nonisolated(nonsending) func transaction<Value: Codable>(
     once id: some KeyspaceBytes, rememberedFor lifetime: Duration = .seconds(3600), fileID: StaticString = #fileID,
@@ -40,7 +42,8 @@ extension KeyspaceLeading {
     }
   }
 
-  /// The same for a closure without a result.
+  /// Runs a closure without a result as one transaction, at most once for `id`. Once it has committed, a call with the
+  /// same id changes nothing, on any instance, until `lifetime` has passed. A closure that has thrown runs again.
   @_disfavoredOverload
   public nonisolated(nonsending) func transaction(
     once id: some KeyspaceBytes, rememberedFor lifetime: Duration = .seconds(3600), fileID: StaticString = #fileID,

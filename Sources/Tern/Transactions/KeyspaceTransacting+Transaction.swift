@@ -5,14 +5,15 @@ extension KeyspaceTransacting {
   /// fails meanwhile. Cancelling the task does not interrupt `body`.
   ///
   /// - Parameters:
-  ///   - limit: how long all attempts may take; nil: ``Node/Configuration/leaderTimeout``.
-  ///   - durability: nil: as the leader is configured.
+  ///   - limit: how long all attempts together may take, or nil for ``Node/Configuration/leaderTimeout``.
+  ///   - durability: how durable the changes must be before the call returns, or nil for the leader's configured
+  ///     durability.
   ///   - body: runs under this node's lock, and again after a conflict. Keep it short, and change nothing except
   ///     through `db`.
   /// - Throws: errors of `body`, as they are; ``TernError/Code/conflict`` or ``TernError/Code/unavailable`` if the time
-  ///   is over; ``TernError/Code/unknownCommand`` if the leader is not an instance of the program; `CancellationError`.
-  ///   Nothing was applied in these cases. ``TernError/Code/outcomeUnknown``: a reply was lost, and no leader could be
-  ///   asked before the time was over or the task was cancelled.
+  ///   limit has passed; ``TernError/Code/unknownCommand`` if the leader is not an instance of the program;
+  ///   `CancellationError`. Nothing was applied in these cases. ``TernError/Code/outcomeUnknown``: a reply was lost,
+  ///   and no leader could be asked before the time limit passed or the task was cancelled.
   @discardableResult
   public nonisolated(nonsending) func transaction<Value>(
     database: Int = 0, within limit: Duration? = nil, durability: Node.Durability? = nil,
@@ -27,9 +28,9 @@ extension KeyspaceTransacting {
   /// committed, a call with the same id gets its result and changes nothing, on any instance. A closure that has thrown
   /// runs again.
   ///
-  /// - Parameter lifetime: how long the result is kept, under a key of its own.
-  /// - Throws: as ``transaction(database:within:durability:fileID:line:_:)``. After ``TernError/Code/outcomeUnknown``,
-  ///   call again.
+  /// - Parameter lifetime: how long the result is kept, under a key of its own. The default is one hour.
+  /// - Throws: the errors of ``transaction(database:within:durability:fileID:line:_:)``. After
+  ///   ``TernError/Code/outcomeUnknown``, call again.
   @discardableResult
   public nonisolated(nonsending) func transaction<Value: Codable>(
     once id: some KeyspaceBytes, rememberedFor lifetime: Duration = .seconds(3600), database: Int = 0,
@@ -41,7 +42,8 @@ extension KeyspaceTransacting {
       .transaction(once: id, rememberedFor: lifetime, fileID: fileID, line: line, body)
   }
 
-  /// The same for a closure without a result.
+  /// Runs a closure without a result as one transaction, at most once for `id`. Once it has committed, a call with the
+  /// same id changes nothing, on any instance, until `lifetime` has passed. A closure that has thrown runs again.
   @_disfavoredOverload
   public nonisolated(nonsending) func transaction(
     once id: some KeyspaceBytes, rememberedFor lifetime: Duration = .seconds(3600), database: Int = 0,

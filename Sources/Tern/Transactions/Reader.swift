@@ -9,28 +9,28 @@ package import TernEngine
 /// One database of a node inside a ``Node/read(database:fileID:line:_:)``, or of a ``Snapshot``. Nothing changes while
 /// the closure runs. A reader cannot leave its closure.
 ///
-/// Every command that reads is a method, by valkey-swift's names (``KeyspaceReading``). The methods below are the
-/// fastest.
+/// Every command that reads is a method, named as in valkey-swift (``KeyspaceReading``). The methods that this type
+/// declares itself are the fastest.
 public struct Reader: ~Copyable {
   @usableFromInline let direct: DirectAccess
-  /// The node's: ``Node/Configuration/coder``.
+  /// The node's coder, which converts the program's own types to bytes and back. See ``Node/Configuration/coder``.
   public let coder: any ValueCoder
   package var database: TernEngine.Database { direct.database }
 
-  /// - Parameter watch: hears of the keys. The caller keeps it until the reader is gone.
+  /// - Parameter tracker: is told which keys are used. The caller must keep it alive as long as the reader exists.
   /// - Throws: ``TernError/Code/noSuchDatabase``.
-  package init(_ engine: Engine, _ index: Int, coder: any ValueCoder, watch: KeyTracker? = nil) throws(TernError) {
+  package init(_ engine: Engine, _ index: Int, coder: any ValueCoder, tracker: KeyTracker? = nil) throws(TernError) {
     guard index >= 0, index < engine.databaseCount else {
       throw TernError(.noSuchDatabase, "there is no database \(index); the node has \(engine.databaseCount)")
     }
-    direct = DirectAccess(engine.database(index), watch: watch)
+    direct = DirectAccess(engine.database(index), tracker: tracker)
     self.coder = coder
   }
 
   /// The string at `key`, or nil if there is none. O(1).
   ///
   /// - Throws: ``TernError/Code/wrongType`` if the key holds another kind of value, ``TernError/Code/notConvertible``
-  ///   if its bytes mean no `Value`.
+  ///   if its bytes cannot be read as `Value`.
   @inlinable
   public borrowing func get<Value: KeyspaceValue>(
     _ key: some KeyspaceBytes, as type: Value.Type = Value.self
@@ -39,8 +39,8 @@ public struct Reader: ~Copyable {
     return try Search.value(at: key) { (name, take) throws(TernError) in try direct.get(name, take) }
   }
 
-  /// Calls `body` with the bytes of the string at `key`, in place; nil if there is none. Nothing is copied or
-  /// allocated. O(1).
+  /// Calls `body` with the bytes of the string at `key`, and returns its result; nil if there is no string. Nothing is
+  /// copied or allocated. O(1).
   ///
   /// - Parameter body: gets bytes that are valid only during the call.
   /// - Throws: ``TernError/Code/wrongType`` if the key holds another kind of value.
@@ -85,7 +85,7 @@ public struct Reader: ~Copyable {
     }
   }
 
-  /// Whether the set at `key` has a member. O(1).
+  /// Whether the set at `key` contains `member`. O(1).
   @inlinable
   public borrowing func contains(_ key: some KeyspaceBytes, member: some KeyspaceBytes) throws(TernError) -> Bool {
     let direct = self.direct
@@ -110,12 +110,12 @@ public struct Reader: ~Copyable {
 
   /// The node's time. It does not change within a closure, and is virtual on a simulated cluster.
   public var now: Date { Date(timeIntervalSince1970: Double(unixMilliseconds) / 1000) }
-  /// ``now`` in milliseconds since 1970, for scores and comparisons.
+  /// The node's time (``now``) in milliseconds since 1970, for scores and comparisons.
   public var unixMilliseconds: Int64 { database.now }
 
   /// The number of keys, including expired ones that have not been removed yet. O(1).
   public var count: Int {
-    direct.watch?.noteAllKeys()
+    direct.tracker?.noteAllKeys()
     return database.count
   }
 }

@@ -7,11 +7,11 @@ internal import TernNode
 final class ShadowKeyspace {
   private let base: Snapshot
   private let core: NodeCore
-  private struct Place: Hashable {
+  private struct DatabaseKey: Hashable {
     let database: Int
     let key: Bytes
   }
-  private var known: Set<Place> = []
+  private var known: Set<DatabaseKey> = []
   /// Databases that no longer need the base snapshot: they were flushed, or everything was copied.
   private var isDetached: Set<Int> = []
 
@@ -29,7 +29,7 @@ final class ShadowKeyspace {
     // Redis logs this command unchanged, and the keys that it sorts by are not among its arguments.
     if name == "SORT" { bringAll(database) }
     for (key, database) in keys
-    where known.insert(Place(database: database, key: key)).inserted && !isDetached.contains(database) {
+    where known.insert(DatabaseKey(database: database, key: key)).inserted && !isDetached.contains(database) {
       bring(key, database)
     }
   }
@@ -57,7 +57,8 @@ final class ShadowKeyspace {
   /// Everything has been copied: the base snapshot is no longer needed.
   private func bringAll(_ database: Int) {
     guard isDetached.insert(database).inserted else { return }
-    for item in base.items(database: database) where known.insert(Place(database: database, key: item.key)).inserted {
+    for item in base.items(database: database)
+    where known.insert(DatabaseKey(database: database, key: item.key)).inserted {
       bring(item.key, database)
     }
   }

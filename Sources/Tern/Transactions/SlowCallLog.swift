@@ -3,7 +3,7 @@ internal import Synchronization
 internal import TernDrivers
 import TernEngine
 
-/// Logs closures that hold the node's lock for long and so block every connection, and other slow calls. A place is
+/// Logs closures that hold the node's lock for long and so block every connection, and other slow calls. A call site is
 /// logged again when it has become much worse.
 final class SlowCallLog: Sendable {
   let limitNanoseconds: Int64
@@ -11,11 +11,11 @@ final class SlowCallLog: Sendable {
   /// Whether closures may use keys of several slots.
   let slotCheck: SlotCheck
   let obstacles: ObstacleNotes = ObstacleNotes()
-  /// Places that were logged. The number is limited, as generated code can have any number of places.
+  /// The call sites that were logged. The number is limited, as generated code can have any number of call sites.
   private let known = Mutex<Set<String>>([])
-  /// The time in the last line about each slow place.
+  /// For each slow call site, the duration in nanoseconds that was last logged.
   private let logged: Mutex<[String: Int64]> = Mutex([:])
-  private static let placesMax = 1024
+  private static let callSitesMax = 1024
   /// A busy machine can add this much to any call.
   private static let noiseNanoseconds: Int64 = 250_000_000
   /// A call without the lock delays only its caller.
@@ -29,7 +29,7 @@ final class SlowCallLog: Sendable {
   }
   /// The program's commands that are running. Each was called by the one before it.
   private let running = Mutex<[RunningCommand]>([])
-  private let hasWatcher = Atomic(false)
+  private let hasMonitor = Atomic(false)
   private let isOver = Atomic(false)
   /// A command that takes this long is reported while it is still running, as it may never return.
   private static let stuckNanoseconds: Int64 = 2_000_000_000
@@ -63,8 +63,8 @@ final class SlowCallLog: Sendable {
   // MARK: commands of the program
 
   func began(_ command: String) {
-    if logger != nil, !hasWatcher.load(ordering: .relaxed), !hasWatcher.exchange(true, ordering: .relaxed) {
-      watchRunning()
+    if logger != nil, !hasMonitor.load(ordering: .relaxed), !hasMonitor.exchange(true, ordering: .relaxed) {
+      monitorRunningCommands()
     }
     let command = RunningCommand(name: command, began: HostClock.coarseMonotonicNanoseconds())
     running.withLock { $0.append(command) }
@@ -78,13 +78,13 @@ final class SlowCallLog: Sendable {
 
   /// Looks twice a second whether a command is stuck, from the first command on. This needs a thread of its own: all
   /// threads that run tasks may be waiting for the node.
-  private func watchRunning() {
+  private func monitorRunningCommands() {
     BackgroundThread.run { [self] in
       repeat { HostThread.sleep(microseconds: 500_000) } while reportStuck()
     }
   }
 
-  func stopWatching() {
+  func stopMonitoring() {
     isOver.store(true, ordering: .relaxed)
     obstacles.setAnnouncer(nil)
   }
@@ -134,19 +134,19 @@ final class SlowCallLog: Sendable {
   private func isWorthLogging(_ nanoseconds: Int64, at site: String) -> Bool {
     logged.withLock { logged in
       let isWorse: Bool? = logged[site].map { nanoseconds >= $0 + max($0, Self.noiseNanoseconds) }
-      guard isWorse ?? (logged.count < Self.placesMax) else { return false }
+      guard isWorse ?? (logged.count < Self.callSitesMax) else { return false }
       logged[site] = nanoseconds
       return true
     }
   }
 
-  func forgetSlowPlaces() { logged.withLock { $0 = [:] } }
+  func forgetSlowCallSites() { logged.withLock { $0 = [:] } }
 
-  /// Logs the first violation at each place. In another thread, since the logger is the program's and may call the
+  /// Logs the first violation at each call site. In another thread, since the logger is the program's and may call the
   /// node.
   func tell(_ violation: SlotViolation) {
     guard let logger,
-      known.withLock({ $0.count < SlowCallLog.placesMax && $0.insert("slots:" + violation.id).inserted })
+      known.withLock({ $0.count < SlowCallLog.callSitesMax && $0.insert("slots:" + violation.id).inserted })
     else { return }
     BackgroundThread.run { logger.warning("\(violation.message)") }
   }

@@ -1,47 +1,47 @@
 internal import TernEngine
 
-/// The six classic kinds of values. It never gets another case.
+/// The six classic kinds of values. No case will ever be added to this enum.
 ///
 /// Values of other types, such as Bloom filters, appear as `string`, with the payload of `DUMP` as their content.
 /// ``KeyspaceType`` tells them apart.
 public enum ValueKind: String, Hashable, Sendable, CaseIterable {
-  /// Bytes, or a number.
+  /// A string, which holds bytes or a number.
   case string
-  /// Elements in order.
+  /// A list, which holds elements in order.
   case list
-  /// Members, each once.
+  /// A set, which holds each member once.
   case set
-  /// Members with scores, `zset` in Redis's words.
+  /// A sorted set, which holds members with scores. Redis calls it `zset`.
   case sortedSet = "zset"
-  /// Fields with values.
+  /// A hash, which holds fields with values.
   case hash
-  /// Entries with ids.
+  /// A stream, which holds entries with ids.
   case stream
 }
 
-/// A whole value. For a type that is not a ``ValueKind``, it is `string` with the payload of `DUMP`, which `RESTORE`
-/// accepts.
+/// The whole value of a key. A value whose type is not a ``ValueKind`` appears as `string`, with the payload of `DUMP`,
+/// which `RESTORE` accepts.
 public enum KeyspaceContent: Hashable, Sendable {
-  /// The bytes.
+  /// The bytes of a string.
   case string(Bytes)
-  /// The elements from the first to the last.
+  /// The elements of a list, from the first to the last.
   case list([Bytes])
-  /// In any order.
+  /// The members of a set, in any order.
   case set([Bytes])
-  /// By score, then by member.
+  /// The members of a sorted set, ordered by score and then by member.
   case sortedSet([Scored])
-  /// In any order.
+  /// The fields of a hash, in any order.
   case hash([Field])
-  /// By id.
+  /// The entries of a stream, ordered by id.
   case stream([Entry])
 
   /// A member of a sorted set.
   public struct Scored: Hashable, Sendable {
-    /// The member.
+    /// The member's bytes.
     public var member: Bytes
     /// The score, which orders the members.
     public var score: Double
-    /// A member with its score.
+    /// Creates a member of a sorted set with its score.
     public init(member: Bytes, score: Double) {
       self.member = member
       self.score = score
@@ -51,9 +51,9 @@ public enum KeyspaceContent: Hashable, Sendable {
   public struct Field: Hashable, Sendable {
     /// The field's name.
     public var name: Bytes
-    /// Its value.
+    /// The field's value.
     public var value: Bytes
-    /// A field with its value.
+    /// Creates a field from its name and its value.
     public init(name: Bytes, value: Bytes) {
       self.name = name
       self.value = value
@@ -61,11 +61,11 @@ public enum KeyspaceContent: Hashable, Sendable {
   }
   /// An entry of a stream.
   public struct Entry: Hashable, Sendable {
-    /// `milliseconds-number`.
+    /// The entry's id, in the form `milliseconds-number`.
     public var id: Bytes
-    /// In the order in which they were added.
+    /// The entry's fields, in the order in which they were added.
     public var fields: [Field]
-    /// An entry with its fields.
+    /// Creates an entry of a stream from its id and its fields.
     public init(id: Bytes, fields: [Field]) {
       self.id = id
       self.fields = fields
@@ -104,18 +104,18 @@ extension KeyspaceReading where Self: ~Copyable {
 extension Snapshot {
   /// A key that a snapshot holds.
   public struct Item: Sendable {
-    /// Its name.
+    /// The key's name.
     public let key: Bytes
-    /// The type of its value.
+    /// The type of the key's value.
     public let type: KeyspaceType
-    /// The kind of its ``content``.
+    /// The kind of the key's ``content``.
     public let kind: ValueKind
     /// When the key expires, in milliseconds since 1970; nil if it does not.
     public let expiresAtUnixMilliseconds: Int64?
     let database: Int
     let snapshot: Snapshot
 
-    /// The whole value. O(n) in its elements.
+    /// The key's whole value. O(n) in its elements.
     public var content: KeyspaceContent? {
       get throws { try snapshot.read(database: database) { try $0.content(of: key) } }
     }
@@ -129,16 +129,17 @@ extension Snapshot {
     return Items(snapshot: self, database: database, pattern: pattern == "*" ? nil : pattern.array)
   }
 
-  /// Walks a snapshot's keys; needs memory for a few hundred keys at a time, and no lock.
+  /// A sequence of the keys in one database of a snapshot. Iterating needs memory for a few hundred keys at a time, and
+  /// no lock.
   public struct Items: Sequence, Sendable {
     let snapshot: Snapshot
     let database: Int
     let pattern: [UInt8]?
 
-    /// Starts at the first key.
+    /// Creates an iterator that starts at the first key.
     public func makeIterator() -> Iterator { Iterator(items: self) }
 
-    /// Returns one key after the other.
+    /// An iterator over the keys in one database of a snapshot.
     public struct Iterator: IteratorProtocol {
       private let items: Items
       private var position: UInt64?

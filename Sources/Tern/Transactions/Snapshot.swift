@@ -6,18 +6,18 @@ internal import TernNode
 /// The whole keyspace as it was at one moment. It never changes, whatever is written later. ``Node/snapshot()`` creates
 /// one in O(1). It can be read from any thread, without the node's lock. Keys that expire later stay in it.
 ///
-/// A snapshot keeps old versions of changed data, so its memory grows with the writes since. That memory is released in
-/// small steps after the last reference is gone.
+/// A snapshot keeps old versions of changed data, so its memory grows with the writes after it was taken. That memory
+/// is released in small steps after the last reference is gone.
 ///
-/// All commands that read are available on database 0, and in ``read(database:_:)`` on the others. Those of one
-/// snapshot run one at a time. `DUMP`, `MEMORY USAGE` and commands about the server are not available.
+/// All commands that read are available on database 0, and in ``read(database:_:)`` on the other databases. The
+/// commands of one snapshot run one at a time. `DUMP`, `MEMORY USAGE` and commands about the server are not available.
 public final class Snapshot: Sendable {
-  /// The length of the node's log at that moment, from which a change feed can continue.
+  /// The length of the node's log when the snapshot was taken, from which a change feed can continue.
   public var logOffset: Int64 { source.logOffset }
-  /// That moment, in milliseconds since 1970.
+  /// The time when the snapshot was taken, in milliseconds since 1970.
   public var unixMilliseconds: Int64 { source.time }
 
-  /// The node's: ``Node/Configuration/coder``.
+  /// The node's coder, which converts the program's own types to bytes and back. See ``Node/Configuration/coder``.
   public var coder: any ValueCoder { owner.coder }
 
   let owner: any SnapshotOwner
@@ -44,11 +44,12 @@ public final class Snapshot: Sendable {
   /// The number of the node's databases, including empty ones.
   public var databaseCount: Int { source.databases.count }
 
-  /// Reads with all commands of a ``Reader``. The closure holds the snapshot, not the node, so it may call the node. If
-  /// a closure of the node reads the same snapshot on another thread at the same time, the two may deadlock.
+  /// Calls `body` with a ``Reader`` of one database of the snapshot. The closure holds the snapshot's lock, not the
+  /// node's, so it may call the node. If a closure of the node reads the same snapshot on another thread at the same
+  /// time, the two may deadlock.
   ///
-  /// - Throws: errors of `body`; ``TernError/Code/noSuchDatabase``; ``TernError/Code/reentrant`` if called inside such
-  ///   a closure.
+  /// - Throws: errors of `body`; ``TernError/Code/noSuchDatabase``; ``TernError/Code/reentrant`` if called inside
+  ///   another read of this snapshot.
   public func read<Value>(database: Int = 0, _ body: (borrowing Reader) throws -> Value) throws -> Value {
     let thread = HostThread.current
     guard holder.load(ordering: .relaxed) != thread else { throw Node.reentrant }
@@ -87,7 +88,7 @@ extension Snapshot: KeyspaceReading {
     }
   }
 
-  /// The string at `key`. See ``Reader/get(_:as:)``.
+  /// The string at `key` in database 0 as a `Value`, or nil if there is none. See ``Reader/get(_:as:)``.
   public func get<Value: KeyspaceValue>(_ key: some KeyspaceBytes, as type: Value.Type = Value.self) throws -> Value? {
     try read { try $0.get(key, as: type) }
   }
@@ -97,7 +98,7 @@ extension Snapshot: KeyspaceReading {
 }
 
 extension Node {
-  /// A consistent view of the whole keyspace. O(1), whatever its size.
+  /// Takes a snapshot, which is a consistent view of the whole keyspace. O(1), whatever the keyspace's size.
   ///
   /// - Throws: ``TernError/Code/loading``, ``TernError/Code/notRunning``, ``TernError/Code/reentrant``.
   public func snapshot() throws(TernError) -> Snapshot {

@@ -4,21 +4,21 @@ internal import Synchronization
 /// In a cluster with a quorum, logs the synchronous writes of the program, once for each call site. They return before
 /// the quorum has them, so a failover can lose them.
 final class UnwaitedWrites: Sendable {
-  private enum Place: Hashable {
+  private enum Caller: Hashable {
     /// `file`: the address of the file's name, which is quicker to compare than its text.
     case source(file: UInt, line: UInt)
     /// For a call that does not know its site, such as one through a function value or a protocol.
     case name(String)
   }
 
-  private static let placesMax: Int = 1024
+  private static let callersMax: Int = 1024
   /// The short forms for which a keyspace has only the typed command.
   private static let typedNames: [String: String] = ["popFirst": "lpop", "popLast": "rpop"]
 
   /// Without a logger, the warnings go to the standard error.
   private let logger: Logger?
-  /// The places that were logged.
-  private let known: Mutex<Set<Place>> = Mutex([])
+  /// The callers that were already logged.
+  private let known: Mutex<Set<Caller>> = Mutex([])
 
   init(logger: Logger?) { self.logger = logger }
 
@@ -35,7 +35,8 @@ final class UnwaitedWrites: Sendable {
   /// - Parameter command: the name of a command of Redis, in upper case
   func note(command: String, at site: CallSite?) {
     // The methods of some commands have other names, such as `xgroupCreate` and `jsonSet`.
-    let hasMethodOfItsName: Bool = command.allSatisfy(\.isLetter) && !["XGROUP", "FUNCTION", "SCRIPT"].contains(command)
+    let hasMethodOfItsName: Bool =
+      command.allSatisfy(\.isLetter) && !["XGROUP", "FUNCTION", "SCRIPT"].contains(command)
     note(name: command, at: site, replacement: hasMethodOfItsName ? "\(command.lowercased())(…)" : "run(…)")
   }
 
@@ -44,22 +45,22 @@ final class UnwaitedWrites: Sendable {
   /// - Parameter replacement: the call of `TernKeyspace` that waits
   private func note(name: @autoclosure () -> String, at site: CallSite?, replacement: @autoclosure () -> String) {
     guard let site, site.file.hasPointerRepresentation, site.isInProgram else {
-      if isNew(.name(name())) { log(place: name(), replacement: replacement()) }
+      if isNew(.name(name())) { log(caller: name(), replacement: replacement()) }
       return
     }
-    let place: Place = .source(file: UInt(bitPattern: site.file.utf8Start), line: site.line)
-    if isNew(place) { log(place: "\(site)", replacement: replacement()) }
+    let caller: Caller = .source(file: UInt(bitPattern: site.file.utf8Start), line: site.line)
+    if isNew(caller) { log(caller: "\(site)", replacement: replacement()) }
   }
 
-  private func isNew(_ place: Place) -> Bool {
-    known.withLock { $0.count < Self.placesMax && $0.insert(place).inserted }
+  private func isNew(_ caller: Caller) -> Bool {
+    known.withLock { $0.count < Self.callersMax && $0.insert(caller).inserted }
   }
 
-  private func log(place: String, replacement: String) {
+  private func log(caller: String, replacement: String) {
     let text: String =
-      "\(place) writes without waiting for the quorum: a failover can lose the write, and a follower refuses it. "
+      "\(caller) writes without waiting for the quorum: a failover can lose the write, and a follower refuses it. "
       + "Use instead: try await node.keyspace.\(replacement)"
     guard let logger else { return ProgramLog.warn(text, to: nil) }
-    logger.warning("\(text)", metadata: ["tern.write.site": "\(place)"])
+    logger.warning("\(text)", metadata: ["tern.write.site": "\(caller)"])
   }
 }

@@ -10,20 +10,21 @@ package import TernEngine
 /// one transaction, for clients, the log and replicas; if the closure throws, it is undone. A writer cannot leave its
 /// closure.
 ///
-/// Every command is a method, by valkey-swift's names (``KeyspaceReading``, ``KeyspaceWriting``). The methods below are
-/// the fastest.
+/// Every command is a method, named as in valkey-swift (``KeyspaceReading``, ``KeyspaceWriting``). The methods that
+/// this type declares itself are the fastest.
 public struct Writer: ~Copyable {
-  /// The same database for a function that also serves reads and observers: `try feed(of: user, in: db.reader)`. It
-  /// sees what the closure has written so far, and the transaction depends on what it reads.
+  /// A reader of this writer's database, to pass to a function that also serves reads and observers:
+  /// `try feed(of: user, in: db.reader)`. The reader sees what the closure has written so far, and the transaction
+  /// depends on what it reads.
   public let reader: Reader
-  /// The node's: ``Node/Configuration/coder``.
+  /// The node's coder, which converts the program's own types to bytes and back. See ``Node/Configuration/coder``.
   public var coder: any ValueCoder { reader.coder }
   var database: TernEngine.Database { reader.database }
 
-  /// - Parameter watch: hears of the keys. The caller keeps it until the writer is gone.
+  /// - Parameter tracker: is told which keys are used. The caller must keep it alive as long as the writer exists.
   /// - Throws: ``TernError/Code/noSuchDatabase``.
-  package init(_ engine: Engine, _ index: Int, coder: any ValueCoder, watch: KeyTracker? = nil) throws(TernError) {
-    reader = try Reader(engine, index, coder: coder, watch: watch)
+  package init(_ engine: Engine, _ index: Int, coder: any ValueCoder, tracker: KeyTracker? = nil) throws(TernError) {
+    reader = try Reader(engine, index, coder: coder, tracker: tracker)
   }
 
   /// The database, with one key marked as about to change.
@@ -33,14 +34,15 @@ public struct Writer: ~Copyable {
     return reader.direct
   }
 
-  /// See ``Reader/now``.
+  /// The node's time, which does not change within the closure. See ``Reader/now``.
   public var now: Date { reader.now }
-  /// See ``Reader/unixMilliseconds``.
+  /// The node's time in milliseconds since 1970. See ``Reader/unixMilliseconds``.
   public var unixMilliseconds: Int64 { reader.unixMilliseconds }
 
   // MARK: reading
 
-  /// See ``Reader/get(_:as:)``. Includes what the closure has written so far.
+  /// The string at `key` as a `Value`, or nil if there is none. The result includes what the closure has written so
+  /// far. See ``Reader/get(_:as:)``.
   @inlinable
   public borrowing func get<Value: KeyspaceValue>(
     _ key: some KeyspaceBytes, as type: Value.Type = Value.self
@@ -48,7 +50,8 @@ public struct Writer: ~Copyable {
     try reader.get(key, as: type)
   }
 
-  /// See ``Reader/withBytes(at:_:)``. Includes what the closure has written so far.
+  /// Calls `body` with the bytes of the string at `key`, without copying them, and returns its result; nil if there is
+  /// no string. The bytes include what the transaction has written so far. See ``Reader/withBytes(at:_:)``.
   @inlinable
   public borrowing func withBytes<Result>(
     at key: some KeyspaceBytes, _ body: (UnsafeRawBufferPointer) -> Result
@@ -56,7 +59,7 @@ public struct Writer: ~Copyable {
     try reader.withBytes(at: key, body)
   }
 
-  /// See ``Reader/hget(_:field:as:)``.
+  /// The value of a field of the hash at `key`, or nil if there is none. See ``Reader/hget(_:field:as:)``.
   @inlinable
   public borrowing func hget<Value: KeyspaceValue>(
     _ key: some KeyspaceBytes, field: some KeyspaceBytes, as type: Value.Type = Value.self
@@ -64,36 +67,37 @@ public struct Writer: ~Copyable {
     try reader.hget(key, field: field, as: type)
   }
 
-  /// See ``Reader/zscore(_:member:)``.
+  /// The score of a member of the sorted set at `key`, or nil if there is none. See ``Reader/zscore(_:member:)``.
   @inlinable
   public borrowing func zscore(_ key: some KeyspaceBytes, member: some KeyspaceBytes) throws(TernError) -> Double? {
     try reader.zscore(key, member: member)
   }
 
-  /// See ``Reader/contains(_:member:)``.
+  /// Whether the set at `key` contains `member`. See ``Reader/contains(_:member:)``.
   @inlinable
   public borrowing func contains(_ key: some KeyspaceBytes, member: some KeyspaceBytes) throws(TernError) -> Bool {
     try reader.contains(key, member: member)
   }
 
-  /// See ``Reader/exists(_:)``.
+  /// Whether `key` exists, with any kind of value. See ``Reader/exists(_:)``.
   @inlinable
   public borrowing func exists(_ key: some KeyspaceBytes) -> Bool {
     reader.exists(key)
   }
 
-  /// See ``Reader/lifetime(of:)``.
+  /// The remaining lifetime of `key`: nil if it does not exist, ``Lifetime/unlimited`` if it does not expire. See
+  /// ``Reader/lifetime(of:)``.
   @inlinable
   public borrowing func lifetime(of key: some KeyspaceBytes) -> Lifetime? {
     reader.lifetime(of: key)
   }
 
-  /// See ``Reader/count``.
+  /// The number of keys, including expired ones that have not been removed yet. See ``Reader/count``.
   public var count: Int { reader.count }
 
   // MARK: strings
 
-  /// Sets `key` to `value`, whatever it held, also of another kind. Without `expiresIn` it does not expire. O(1).
+  /// Sets `key` to `value`, replacing a value of any kind. Without `expiresIn` it does not expire. O(1).
   ///
   /// - Throws: ``TernError/Code/other`` if `expiresIn` is not positive.
   @inlinable
@@ -132,7 +136,7 @@ public struct Writer: ~Copyable {
 
   // MARK: hashes, sorted sets, lists, sets
 
-  /// Sets one field of the hash at `key`. Returns whether it is new. O(1).
+  /// Sets one field of the hash at `key`. Returns whether the field is new. O(1).
   @discardableResult
   @inlinable
   public borrowing func hset(_ key: some KeyspaceBytes, field: some KeyspaceBytes, value: some KeyspaceBytes)
@@ -156,7 +160,7 @@ public struct Writer: ~Copyable {
     }
   }
 
-  /// Inserts elements at the head of the list at `key`, one after the other. Returns the list's length. O(1) an
+  /// Inserts elements at the head of the list at `key`, one after the other. Returns the list's length. O(1) for each
   /// element.
   @discardableResult
   @inlinable
@@ -165,7 +169,7 @@ public struct Writer: ~Copyable {
     return try key.withKeyspaceBytes { (key) throws(TernError) in try changing(key).lpush(key, elements) }
   }
 
-  /// Appends elements to the list at `key`. Returns the list's length. O(1) an element.
+  /// Appends elements to the list at `key`. Returns the list's length. O(1) for each element.
   @discardableResult
   @inlinable
   public borrowing func rpush(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) throws(TernError) -> Int {
@@ -193,7 +197,7 @@ public struct Writer: ~Copyable {
     try Search.value(at: key) { (name, take) throws(TernError) in try changing(name).popLast(name, take) }
   }
 
-  /// Adds members to the set at `key`. Returns how many are new. O(1) a member.
+  /// Adds members to the set at `key`. Returns how many are new. O(1) for each member.
   @discardableResult
   @inlinable
   public borrowing func sadd(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) throws(TernError) -> Int {
@@ -210,8 +214,8 @@ public struct Writer: ~Copyable {
     key.withKeyspaceBytes { (key) in changing(key).delete(key) }
   }
 
-  /// Lets `key` expire after `lifetime`; one that is not positive removes it at once. Returns whether the key existed.
-  /// O(1).
+  /// Lets `key` expire after `lifetime`. A lifetime that is not positive removes the key at once. Returns whether the
+  /// key existed. O(1).
   @discardableResult
   @inlinable
   public borrowing func expire(_ key: some KeyspaceBytes, in lifetime: Duration) -> Bool {
@@ -225,7 +229,7 @@ public struct Writer: ~Copyable {
     key.withKeyspaceBytes { (key) in changing(key).persist(key) }
   }
 
-  /// Removes all keys of this database. O(1); the memory comes back in the background.
+  /// Removes all keys of this database. O(1); the memory is freed in the background.
   public borrowing func removeAll() {
     reader.slotWatch?.noteAllKeys()
     database.engine.willChange()

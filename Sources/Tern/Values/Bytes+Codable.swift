@@ -9,7 +9,7 @@
 extension Bytes: Codable {
   private static let mark = "base64:"
 
-  /// Reads what ``encode(to:)`` has written.
+  /// Decodes the bytes from a string: base64 after the prefix `base64:`, and otherwise the string's UTF-8.
   public init(from decoder: any Decoder) throws {
     let text = try decoder.singleValueContainer().decode(String.self)
     guard text.hasPrefix(Self.mark) else {
@@ -23,7 +23,8 @@ extension Bytes: Codable {
     self.init(Array(data))
   }
 
-  /// Writes one string.
+  /// Encodes the bytes as one string. Valid UTF-8 is written as text, unless it begins with `base64:`. All other bytes
+  /// are written as `base64:` followed by their base64 form.
   public func encode(to encoder: any Encoder) throws {
     var container = encoder.singleValueContainer()
     if let text = self.as(String.self), !text.hasPrefix(Self.mark) {

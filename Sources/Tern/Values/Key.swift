@@ -4,16 +4,16 @@ public struct Key<Value>: Hashable, Sendable, KeyspaceBytes, ExpressibleByString
   /// The key's bytes.
   public var name: Bytes
 
-  /// A key by its bytes.
+  /// Creates a key whose name is the bytes of `name`.
   @inlinable
   public init(_ name: some KeyspaceBytes) { self.name = Bytes(name) }
-  /// A key by its text.
+  /// Creates a key whose name is the UTF-8 of a string literal.
   public init(stringLiteral value: String) { name = Bytes(value) }
 
-  /// The name, as ``Bytes`` show it.
+  /// The key's name as text, with the escapes that ``Bytes`` uses for unprintable bytes.
   public var description: String { name.description }
 
-  /// The name's bytes.
+  /// Calls `body` with the bytes of the key's name, which are valid only during the call.
   @inlinable
   public func withKeyspaceBytes<R, E: Error>(_ body: (UnsafeRawBufferPointer) throws(E) -> R) throws(E) -> R {
     try name.withKeyspaceBytes(body)
@@ -23,7 +23,7 @@ public struct Key<Value>: Hashable, Sendable, KeyspaceBytes, ExpressibleByString
 /// The common prefix of keys in one part of a program: `let sessions = Namespace("shop", "session")`, then
 /// `sessions.key(id, holding: Session.self)`.
 public struct Namespace: Hashable, Sendable {
-  /// With its colon: `shop:session:`.
+  /// The prefix of all keys in this namespace, including its final colon: `shop:session:`.
   public let prefix: Bytes
   private let escapes: Bool
 
@@ -66,7 +66,7 @@ public struct Namespace: Hashable, Sendable {
   /// there (<doc:Growing>): `Namespace("cart").tagged("user:7")["items"]` is `cart:{user:7}:items`.
   ///
   /// - Parameter tag: stands for what belongs together, such as a user. It must not be empty. In a key with several
-  ///   tags, the first counts.
+  ///   tags, only the first tag decides the slot.
   public func tagged(_ tag: some KeyspaceBytes) -> Namespace {
     let open = Namespace(prefix: prefix.array + [UInt8(ascii: "{")], escapes: escapes)
     return Namespace(prefix: open.name(tag) + Array("}:".utf8), escapes: escapes)
@@ -108,7 +108,8 @@ extension Node {
     try set(key.name, coder.bytes(of: value), expiresIn: lifetime, fileID: fileID, line: line)
   }
 
-  /// As above, for a type that is also bytes: with a typed ``Key`` it is encoded as any other.
+  /// Sets `key` to an encoded value of a type that could also be stored as plain bytes. With a typed ``Key``, the value
+  /// is encoded like any other.
   ///
   /// - Throws: ``TernError/Code/notEncodable``.
   public func set<Value: Encodable & KeyspaceBytes>(
@@ -118,10 +119,11 @@ extension Node {
     try set(key.name, coder.bytes(of: value), expiresIn: lifetime, fileID: fileID, line: line)
   }
 
-  /// Reads, changes and writes the value at `key` as one transaction; `nil` removes it. The key keeps its lifetime.
-  /// Returns the new value. Stored fields that `Value` does not know survive (<doc:Evolving>).
+  /// Reads, changes and writes the value at `key` as one transaction. If `change` leaves nil, the key is removed. The
+  /// key keeps its lifetime. Returns the new value. Stored fields that `Value` does not know survive (<doc:Evolving>).
   ///
-  /// - Throws: errors of `change`, ``get(_:)`` and ``write(database:fileID:line:_:)-q74t``. Nothing was changed then.
+  /// - Throws: errors of `change`, ``get(_:)`` and ``write(database:fileID:line:_:)-q74t``. Nothing is changed after an
+  ///   error.
   @discardableResult
   public func update<Value: Codable>(
     _ key: Key<Value>, fileID: StaticString = #fileID, line: UInt = #line, _ change: (inout Value?) throws -> Void
@@ -131,7 +133,7 @@ extension Node {
 }
 
 extension Reader {
-  /// See ``Node/get(_:)``.
+  /// The decoded value at `key`, or nil if there is none. See ``Node/get(_:)``.
   public borrowing func get<Value: Decodable>(_ key: Key<Value>) throws(TernError) -> Value? {
     let bytes: Bytes? = try get(key, as: Bytes.self)
     guard let bytes else { return nil }
@@ -140,7 +142,8 @@ extension Reader {
 }
 
 extension Writer {
-  /// See ``Reader/get(_:)``.
+  /// The decoded value at `key`, or nil if there is none. The result includes what the closure has written so far. See
+  /// ``Reader/get(_:)``.
   public borrowing func get<Value: Decodable>(_ key: Key<Value>) throws(TernError) -> Value? {
     let bytes: Bytes? = try get(key, as: Bytes.self)
     guard let bytes else { return nil }
@@ -156,7 +159,8 @@ extension Writer {
     try set(key, coder.bytes(of: value), expiresIn: lifetime)
   }
 
-  /// As above, for a type that is also bytes: with a typed ``Key`` it is encoded as any other.
+  /// Sets `key` to an encoded value of a type that could also be stored as plain bytes. With a typed ``Key``, the value
+  /// is encoded like any other.
   ///
   /// - Throws: ``TernError/Code/notEncodable``.
   public borrowing func set<Value: Encodable & KeyspaceBytes>(
@@ -165,7 +169,7 @@ extension Writer {
     try set(key.name, coder.bytes(of: value), expiresIn: lifetime)
   }
 
-  /// A literal is also a `Key<Value?>`, so an optional is stored as JSON. Earlier programs depend on that.
+  /// Stores an optional as JSON, because a string literal is also a `Key<Value?>`. Earlier programs depend on that.
   @_documentation(visibility: internal)
   @available(*, deprecated, message: "this stores JSON, and null for nil: unwrap the optional, or use a Key<Value?>")
   public borrowing func set<Value: Encodable & KeyspaceBytes>(
@@ -174,10 +178,10 @@ extension Writer {
     try set(Key<Value?>(key), value, expiresIn: lifetime)
   }
 
-  /// Reads, changes and writes the value at `key`; `nil` removes it. The key keeps its lifetime. Returns the new value.
-  /// Stored fields that `Value` does not know survive (<doc:Evolving>).
+  /// Reads, changes and writes the value at `key`. If `change` leaves nil, the key is removed. The key keeps its
+  /// lifetime. Returns the new value. Stored fields that `Value` does not know survive (<doc:Evolving>).
   ///
-  /// - Throws: errors of `change` and ``get(_:)``. The value is unchanged then.
+  /// - Throws: errors of `change` and ``get(_:)``. The value is unchanged after an error.
   @discardableResult
   public borrowing func update<Value: Codable>(_ key: Key<Value>, _ change: (inout Value?) throws -> Void) throws
     -> Value?

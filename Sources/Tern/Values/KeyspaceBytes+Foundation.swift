@@ -5,23 +5,23 @@
 #endif
 
 extension Data: KeyspaceValue {
-  /// The bytes themselves.
+  /// Calls `body` with the bytes, which are valid only during the call.
   public func withKeyspaceBytes<R, E: Error>(_ body: (UnsafeRawBufferPointer) throws(E) -> R) throws(E) -> R {
     // `withUnsafeBytes` does not pass typed errors on.
     try withUnsafeBytes { bytes in Result { () throws(E) in try body(bytes) } }.get()
   }
 
-  /// A copy of the bytes.
+  /// Creates a value that holds a copy of `bytes`.
   public init(keyspaceBytes bytes: UnsafeRawBufferPointer) { self.init(bytes) }
 }
 
 extension UUID: KeyspaceValue {
-  /// The `uuidString`, in upper case, as an interpolation or JSON has it.
+  /// Calls `body` with the bytes of the `uuidString`, which is in upper case, as in a string interpolation or in JSON.
   public func withKeyspaceBytes<R, E: Error>(_ body: (UnsafeRawBufferPointer) throws(E) -> R) throws(E) -> R {
     try uuidString.withKeyspaceBytes(body)
   }
 
-  /// Nil for text that is not a UUID. Either case is accepted.
+  /// Parses a UUID in upper or lower case. Returns nil if the bytes are not the text of a UUID.
   public init?(keyspaceBytes bytes: UnsafeRawBufferPointer) {
     guard let text = String(keyspaceBytes: bytes) else { return nil }
     self.init(uuidString: text)

@@ -6,12 +6,12 @@ public protocol KeyspaceBytes {
 
 /// A type that can be read from a value's bytes.
 public protocol KeyspaceValue: KeyspaceBytes {
-  /// Nil if the bytes are not a value of this type.
+  /// Creates a value from stored bytes, or returns nil if they are not a value of this type.
   init?(keyspaceBytes: UnsafeRawBufferPointer)
 }
 
 extension String: KeyspaceValue {
-  /// UTF-8.
+  /// Calls `body` with the text's UTF-8 bytes, which are valid only during the call.
   @inlinable
   public func withKeyspaceBytes<R, E: Error>(_ body: (UnsafeRawBufferPointer) throws(E) -> R) throws(E) -> R {
     // That function does not pass typed errors on.
@@ -25,7 +25,7 @@ extension String: KeyspaceValue {
     return try native.withKeyspaceBytes(body)
   }
 
-  /// Nil for bytes that are not UTF-8.
+  /// Creates a string from UTF-8 bytes, or returns nil if they are not valid UTF-8.
   public init?(keyspaceBytes bytes: UnsafeRawBufferPointer) {
     // Most text is ASCII, which is checked much faster than UTF-8 is validated.
     var all: UInt8 = 0
@@ -45,20 +45,20 @@ extension String: KeyspaceValue {
 }
 
 extension Substring: KeyspaceBytes {
-  /// UTF-8.
+  /// Calls `body` with the text's UTF-8 bytes, which are valid only during the call.
   public func withKeyspaceBytes<R, E: Error>(_ body: (UnsafeRawBufferPointer) throws(E) -> R) throws(E) -> R {
     try String(self).withKeyspaceBytes(body)
   }
 }
 
 extension [UInt8]: KeyspaceBytes, KeyspaceValue {
-  /// The bytes themselves.
+  /// Calls `body` with the bytes, which are valid only during the call.
   @inlinable
   public func withKeyspaceBytes<R, E: Error>(_ body: (UnsafeRawBufferPointer) throws(E) -> R) throws(E) -> R {
     try withUnsafeBufferPointer { bytes throws(E) in try body(UnsafeRawBufferPointer(bytes)) }
   }
 
-  /// A copy of the bytes.
+  /// Creates a value that holds a copy of `bytes`.
   @inlinable
   public init(keyspaceBytes bytes: UnsafeRawBufferPointer) { self.init(bytes) }
 }
@@ -78,34 +78,34 @@ extension KeyspaceValue where Self: LosslessStringConvertible {
 }
 
 extension Int: KeyspaceValue {
-  /// Decimal text.
+  /// Calls `body` with the number as decimal text. The bytes are valid only during the call.
   @inlinable
   public func withKeyspaceBytes<R, E: Error>(_ body: (UnsafeRawBufferPointer) throws(E) -> R) throws(E) -> R {
     try withText(body)
   }
-  /// Nil for text that is not such a number.
+  /// Parses decimal text. Returns nil if the text is not an integer, or is out of range.
   @inlinable
   public init?(keyspaceBytes bytes: UnsafeRawBufferPointer) { self.init(text: bytes) }
 }
 
 extension Int64: KeyspaceValue {
-  /// Decimal text.
+  /// Calls `body` with the number as decimal text. The bytes are valid only during the call.
   @inlinable
   public func withKeyspaceBytes<R, E: Error>(_ body: (UnsafeRawBufferPointer) throws(E) -> R) throws(E) -> R {
     try withText(body)
   }
-  /// Nil for text that is not such a number.
+  /// Parses decimal text. Returns nil if the text is not an integer, or is out of range.
   @inlinable
   public init?(keyspaceBytes bytes: UnsafeRawBufferPointer) { self.init(text: bytes) }
 }
 
 extension Double: KeyspaceValue {
-  /// Decimal text.
+  /// Calls `body` with the number as decimal text. The bytes are valid only during the call.
   @inlinable
   public func withKeyspaceBytes<R, E: Error>(_ body: (UnsafeRawBufferPointer) throws(E) -> R) throws(E) -> R {
     try withText(body)
   }
-  /// Nil for text that is not such a number.
+  /// Parses the text of a number. Returns nil if the text is not a floating-point number.
   @inlinable
   public init?(keyspaceBytes bytes: UnsafeRawBufferPointer) { self.init(text: bytes) }
 }

@@ -1,29 +1,29 @@
 /// The type of a key's value, as `TYPE` names it. Later versions add types, so a `switch` over it needs a `default`.
 public struct KeyspaceType: RawRepresentable, Hashable, Sendable, CustomStringConvertible {
-  /// The reply of `TYPE`.
+  /// The type's name, as the command `TYPE` returns it.
   public let rawValue: String
 
-  /// The type with this name.
+  /// Creates the type that the command `TYPE` calls `rawValue`.
   public init(rawValue: String) { self.rawValue = rawValue }
 
-  /// Bytes, or a number. Bitmaps and HyperLogLogs are strings, too.
+  /// A string, which holds bytes or a number. Bitmaps and HyperLogLogs are strings, too.
   public static let string: KeyspaceType = KeyspaceType(rawValue: "string")
-  /// Elements in order.
+  /// A list, which holds elements in order.
   public static let list: KeyspaceType = KeyspaceType(rawValue: "list")
-  /// Members, each once.
+  /// A set, which holds each member once.
   public static let set: KeyspaceType = KeyspaceType(rawValue: "set")
-  /// Members with scores. Geographic indexes are sorted sets, too.
+  /// A sorted set, which holds members with scores. Geographic indexes are sorted sets, too.
   public static let sortedSet: KeyspaceType = KeyspaceType(rawValue: "zset")
-  /// Fields with values.
+  /// A hash, which holds fields with values.
   public static let hash: KeyspaceType = KeyspaceType(rawValue: "hash")
-  /// Entries with ids.
+  /// A stream, which holds entries with ids.
   public static let stream: KeyspaceType = KeyspaceType(rawValue: "stream")
-  /// See <doc:BloomFilters>.
+  /// A Bloom filter. See <doc:BloomFilters>.
   public static let bloomFilter: KeyspaceType = KeyspaceType(rawValue: "MBbloom--")
 
-  /// The same as a ``ValueKind``; nil for a type that is not one of those.
+  /// This type as a ``ValueKind``, or nil if it is not one of the six classic kinds.
   public var kind: ValueKind? { ValueKind(rawValue: rawValue) }
-  /// The reply of `TYPE`.
+  /// The type's name, as the command `TYPE` returns it.
   public var description: String { rawValue }
 }
 

@@ -1,41 +1,41 @@
 package import TernEngine
 
-/// The reply of a command that has no narrower type, as in RESP3.
+/// The reply of a command that has no more specific result type. Its cases follow the types of RESP3.
 public indirect enum Reply: Hashable, Sendable {
-  /// No value: no such key or field.
+  /// The absence of a value, such as for a missing key or field.
   case null
   /// A whole number.
   case integer(Int)
   /// A floating-point number, such as a score.
   case double(Double)
-  /// True or false.
+  /// A Boolean value.
   case boolean(Bool)
   /// A string of any bytes, or a status such as `OK`.
   case bytes(Bytes)
-  /// Elements in order.
+  /// An ordered list of replies.
   case array([Reply])
-  /// Keys and values, in the order of the reply.
+  /// Pairs of keys and values, in the order of the reply.
   case map([Pair])
-  /// Elements, each once.
+  /// A set of replies, in which each element occurs once.
   case set([Reply])
 
   /// An entry of a ``map(_:)``.
   public struct Pair: Hashable, Sendable {
-    /// The key.
+    /// The entry's key.
     public var key: Reply
-    /// Its value.
+    /// The entry's value.
     public var value: Reply
-    /// An entry of a map.
+    /// Creates an entry of a map from its key and its value.
     public init(key: Reply, value: Reply) {
       self.key = key
       self.value = value
     }
   }
 
-  /// Whether there is no value.
+  /// Whether the reply is ``null``.
   public var isNull: Bool { self == .null }
 
-  /// The bytes of a string; a number's digits; nil for everything else.
+  /// The bytes of a string reply, or the digits of a number; nil for any other reply.
   public var bytes: Bytes? {
     switch self {
     case .bytes(let bytes): bytes
@@ -45,23 +45,25 @@ public indirect enum Reply: Hashable, Sendable {
     }
   }
 
-  /// A string's text; see ``Bytes``.
+  /// The text of a string reply, or the digits of a number; nil for any other reply. Invalid UTF-8 becomes U+FFFD.
   public var string: String? { bytes.map { String($0) } }
 
-  /// An integer, or a string of digits.
+  /// The reply as an integer. A string of digits is parsed, and a Boolean is 1 or 0. Nil if the reply cannot be
+  /// converted.
   public var integer: Int? {
     if case .integer(let value) = self { return value }
     if case .boolean(let value) = self { return value ? 1 : 0 }
     return bytes?.as(Int.self)
   }
 
-  /// A floating-point number, an integer, or a string of digits.
+  /// The reply as a floating-point number. An integer is converted, and a string is parsed. Nil if the reply cannot be
+  /// converted.
   public var double: Double? {
     if case .double(let value) = self { return value }
     return bytes?.as(Double.self)
   }
 
-  /// The elements of an array or a set; a map's keys and values in turn.
+  /// The elements of an array or a set, or a map's keys and values in alternation; nil for any other reply.
   public var elements: [Reply]? {
     switch self {
     case .array(let elements), .set(let elements): elements
@@ -70,13 +72,14 @@ public indirect enum Reply: Hashable, Sendable {
     }
   }
 
-  /// An element of ``elements``; ``null`` if there is none.
+  /// The element at `index` in ``elements``, or ``null`` if there is none.
   public subscript(index: Int) -> Reply {
     guard let elements, elements.indices.contains(index) else { return .null }
     return elements[index]
   }
 
-  /// A map's value; ``null`` if there is none. Also works for an array of alternating names and values.
+  /// The value for `name` in a map, or ``null`` if there is none. Also works for an array of alternating names and
+  /// values.
   public subscript(name: String) -> Reply {
     let name = Reply.bytes(Bytes(name))
     if case .map(let pairs) = self { return pairs.first { $0.key == name }?.value ?? .null }

@@ -1,12 +1,13 @@
 /// A type that a script's result can be converted to: numbers, texts, ``Bytes``, optionals, arrays and dictionaries of
 /// these, and ``Reply``, which holds any result. To use your own ``KeyspaceValue``, declare that it conforms.
 public protocol ReplyConvertible: Sendable {
-  /// Nil if the result is not a value of this type.
+  /// Converts a script's result, or returns nil if the result is not a value of this type.
   init?(reply: Reply)
 }
 
 extension ReplyConvertible where Self: KeyspaceValue {
-  /// From a string's bytes, or a number's digits.
+  /// Converts the bytes of a string reply, or the digits of a number. Returns nil for any other reply, and if the bytes
+  /// are not a value of this type.
   public init?(reply: Reply) {
     guard let value = reply.bytes?.as(Self.self) else { return nil }
     self = value
@@ -20,7 +21,7 @@ extension Int64: ReplyConvertible {}
 extension Double: ReplyConvertible {}
 
 extension Reply: ReplyConvertible {
-  /// The unconverted result.
+  /// Creates a copy of `reply`, without any conversion.
   public init(reply: Reply) { self = reply }
 
   /// The result as a `Value`; nil if it cannot be converted.
@@ -28,7 +29,8 @@ extension Reply: ReplyConvertible {
 }
 
 extension Bool: ReplyConvertible {
-  /// Lua's `true` arrives as 1, and its `false` as null.
+  /// Converts 1 to true, and 0 or null to false, since Lua's `true` arrives as 1 and its `false` as null. Returns nil
+  /// for any other value.
   public init?(reply: Reply) {
     guard let value = reply.isNull ? 0 : reply.integer, value == 0 || value == 1 else { return nil }
     self = value == 1
@@ -36,7 +38,8 @@ extension Bool: ReplyConvertible {
 }
 
 extension Optional: ReplyConvertible where Wrapped: ReplyConvertible {
-  /// Nil is Lua's `nil` and `false`.
+  /// Converts a null reply, which stands for Lua's `nil` or `false`, to `.none`. Fails if another reply cannot be
+  /// converted to `Wrapped`.
   public init?(reply: Reply) {
     if reply.isNull {
       self = .none
@@ -48,7 +51,8 @@ extension Optional: ReplyConvertible where Wrapped: ReplyConvertible {
 }
 
 extension Array: ReplyConvertible where Element: ReplyConvertible {
-  /// Nil if one of the elements cannot be converted.
+  /// Converts each element of the reply. Returns nil if the reply is not an array, a set or a map, or if an element
+  /// cannot be converted.
   public init?(reply: Reply) {
     guard let elements = reply.elements else { return nil }
     self = []
@@ -61,7 +65,8 @@ extension Array: ReplyConvertible where Element: ReplyConvertible {
 }
 
 extension Dictionary: ReplyConvertible where Key: ReplyConvertible, Value: ReplyConvertible {
-  /// From alternating names and values, as `HGETALL` returns them to a script.
+  /// Converts a map, or alternating names and values as `HGETALL` returns them to a script. Returns nil for any other
+  /// reply, and if a name or a value cannot be converted.
   public init?(reply: Reply) {
     guard let elements = reply.elements, elements.count.isMultiple(of: 2) else { return nil }
     self = [:]

@@ -4,14 +4,16 @@
 /// A coder of your own does not keep unknown fields. It supports ``Default`` and ``Versioned`` only if it calls
 /// ``JSONValueCoder``.
 public protocol ValueCoder: Sendable {
-  /// Called before the node's lock is taken.
+  /// Returns the bytes to store for `value`. A single `set` calls this method before it takes the node's lock. Inside a
+  /// transaction's closure, the method runs under the lock.
   func encode(_ value: some Encodable) throws -> [UInt8]
-  /// Called after the node's lock is released.
+  /// Returns the value that the stored `bytes` hold. A single `get` calls this method after it has released the node's
+  /// lock. Inside a transaction's closure, the method runs under the lock.
   func decode<Value: Decodable>(_ type: Value.Type, from bytes: [UInt8]) throws -> Value
 }
 
-/// JSON. Keys and sets are sorted, so that equal values are equal bytes. Dates are ISO 8601 in UTC, with a fraction of
-/// a second if they have one. Types can change: see <doc:Evolving>.
+/// The default coder, which stores values as JSON. Keys and sets are sorted, so that equal values are equal bytes.
+/// Dates are ISO 8601 in UTC, with a fraction of a second if they have one. Types can change: see <doc:Evolving>.
 ///
 /// A `Date` reads back equal, except that those within 97 days of 1 January 2001 are rounded to nanoseconds. Values
 /// nest at most 512 levels deep.
@@ -23,18 +25,18 @@ public struct JSONValueCoder: ValueCoder {
   /// Creates the coder. It has no settings.
   public init() {}
 
-  /// The value as JSON.
+  /// Returns `value` encoded as JSON.
   public func encode(_ value: some Encodable) throws -> [UInt8] { try RecordJSON.encode(value) }
 
-  /// The decoded value.
+  /// Decodes a value of `type` from JSON.
   public func decode<Value: Decodable>(_ type: Value.Type, from bytes: [UInt8]) throws -> Value {
     try bytes.withUnsafeBytes { try RecordJSON.decode(type, from: $0) }
   }
 }
 
-/// As ``JSONValueCoder``, but texts have no quotes: a `Key<String>` holds the same bytes as `set("k", "Ada")` and as
-/// other Redis clients write. It also reads what the JSON coder has written, so a program can change from that to this
-/// one and keep its data.
+/// A coder that stores texts without quotes, and all other values as JSON. A `Key<String>` then holds the same bytes
+/// that `set("k", "Ada")` and other Redis clients write. This coder also reads what ``JSONValueCoder`` has written, so
+/// a program can switch to it and keep its data.
 public struct PlainValueCoder: ValueCoder {
   private let json = JSONValueCoder()
   private static let quote = UInt8(ascii: "\"")
@@ -42,7 +44,8 @@ public struct PlainValueCoder: ValueCoder {
   /// Creates the coder. It has no settings.
   public init() {}
 
-  /// A text as it is; everything else as JSON. A text that begins with a quotation mark is JSON as well.
+  /// Returns a text's UTF-8 without quotes, and any other value as JSON. A text that begins with a quotation mark is
+  /// encoded as JSON, too.
   public func encode(_ value: some Encodable) throws -> [UInt8] {
     let bytes = try json.encode(value)
     guard bytes.first == Self.quote else { return bytes }
@@ -50,7 +53,7 @@ public struct PlainValueCoder: ValueCoder {
     return text.first == Self.quote ? bytes : text
   }
 
-  /// The decoded value.
+  /// Decodes a value of `type` from plain text or from JSON.
   public func decode<Value: Decodable>(_ type: Value.Type, from bytes: [UInt8]) throws -> Value {
     guard bytes.first != Self.quote, let text = Bytes(bytes).as(String.self) else {
       return try json.decode(type, from: bytes)
@@ -63,12 +66,12 @@ public struct PlainValueCoder: ValueCoder {
 }
 
 extension ValueCoder where Self == PlainValueCoder {
-  /// Texts without quotes, everything else as JSON.
+  /// The coder that stores texts without quotes, and all other values as JSON.
   public static var plain: PlainValueCoder { PlainValueCoder() }
 }
 
 extension ValueCoder where Self == JSONValueCoder {
-  /// JSON.
+  /// The coder that stores all values as JSON. It is the default.
   public static var json: JSONValueCoder { JSONValueCoder() }
 }
 

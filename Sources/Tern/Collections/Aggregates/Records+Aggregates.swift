@@ -1,9 +1,10 @@
-/// A ``RecordCollection``, or a ``RecordSelection`` of one. Only this package adds conformances.
+/// The queries that a ``RecordCollection`` and a ``RecordSelection`` have in common. Only this package adds
+/// conformances.
 public protocol RecordSelecting: Sendable {
   /// The type of the records.
   associatedtype Value: Record
 
-  /// The records that also meet this condition.
+  /// Returns a narrower selection, with the records that also meet `condition`.
   func `where`(_ condition: RecordCondition<Value>) -> RecordSelection<Value>
 }
 
@@ -11,16 +12,21 @@ extension RecordCollection: RecordSelecting {}
 extension RecordSelection: RecordSelecting {}
 
 extension RecordSelecting {
-  /// The sum of a field in this instance's data; 0 without records. It decodes no record if this field and those of the
-  /// condition are indexed.
+  /// Returns the sum of a field over the matching records in this instance's data, or 0 if none match. No record is
+  /// decoded if this field and the condition's fields are indexed.
   ///
-  /// - Throws: ``TernError/Code/notConvertible`` if it is out of range; as ``RecordSelection/page(_:after:)``.
+  /// - Throws: ``TernError/Code/notConvertible`` if the sum is out of range; the errors of
+  ///   ``RecordSelection/page(_:after:)``.
   @_disfavoredOverload
   public func sum<Field: Summable>(_ field: KeyPath<Value, Field>) throws -> Field.Sum {
     try sum(field, fileID: #fileID)
   }
 
-  /// The same, as fresh as asked for.
+  /// Returns the sum of a field over the matching records, or 0 if none match. The result is as fresh as `consistency`
+  /// requires.
+  ///
+  /// - Throws: ``TernError/Code/notConvertible`` if the sum is out of range; the errors of
+  ///   ``RecordSelection/page(_:after:_:)``.
   @_disfavoredOverload
   public func sum<Field: Summable>(_ field: KeyPath<Value, Field>, _ consistency: ReadConsistency) async throws
     -> Field.Sum
@@ -35,8 +41,8 @@ extension RecordSelecting {
     try await aggregate(consistency, fileID, line) { try $0.sum(field) }
   }
 
-  /// The sum of a field for each value of another. A group whose values are all nil has the sum 0. Costs and errors are
-  /// those of ``sum(_:)``.
+  /// Groups the matching records in this instance's data by `group`, and returns the sum of `field` for each group. A
+  /// group whose values are all nil has the sum 0. The costs and errors are those of ``sum(_:)``.
   @_disfavoredOverload
   public func sum<Field: Summable, Group: Indexable & Hashable>(
     _ field: KeyPath<Value, Field>, by group: KeyPath<Value, Group>
@@ -44,7 +50,8 @@ extension RecordSelecting {
     -> [Group: Field.Sum]
   { try sum(field, by: group, fileID: #fileID) }
 
-  /// The same, as fresh as asked for.
+  /// Groups the matching records by `group`, and returns the sum of `field` for each group. A group whose values are
+  /// all nil has the sum 0. The result is as fresh as `consistency` requires.
   @_disfavoredOverload
   public func sum<Field: Summable, Group: Indexable & Hashable>(
     _ field: KeyPath<Value, Field>, by group: KeyPath<Value, Group>, _ consistency: ReadConsistency
@@ -59,14 +66,15 @@ extension RecordSelecting {
     try await aggregate(consistency, fileID, line) { try $0.sums(field, by: Column(group)) }
   }
 
-  /// The average of a field's values that are not nil; nil if there are none. Costs and errors are those of
-  /// ``sum(_:)``.
+  /// Returns the average of a field over the matching records in this instance's data. Nil values are ignored, and the
+  /// result is nil if there are no other values. The costs and errors are those of ``sum(_:)``.
   @_disfavoredOverload
   public func average<Field: Summable>(_ field: KeyPath<Value, Field>) throws -> Field.Average? {
     try average(field, fileID: #fileID)
   }
 
-  /// The same, as fresh as asked for.
+  /// Returns the average of a field over the matching records. Nil values are ignored, and the result is nil if there
+  /// are no other values. The result is as fresh as `consistency` requires.
   @_disfavoredOverload
   public func average<Field: Summable>(_ field: KeyPath<Value, Field>, _ consistency: ReadConsistency) async throws
     -> Field.Average?
@@ -81,16 +89,17 @@ extension RecordSelecting {
     try await aggregate(consistency, fileID, line) { try $0.average(field) }
   }
 
-  /// The number of records for each value of a field. O(log n) for each value if an index has the condition's fields,
-  /// followed by this one.
+  /// Returns the number of matching records in this instance's data for each value of a field. O(log n) for each value
+  /// if an index has the condition's fields, followed by `field`.
   ///
-  /// - Throws: as ``RecordSelection/page(_:after:)``.
+  /// - Throws: the errors of ``RecordSelection/page(_:after:)``.
   @_disfavoredOverload
   public func count<Field: Indexable & Hashable>(by field: KeyPath<Value, Field>) throws -> [Field: Int] {
     try count(by: field, fileID: #fileID)
   }
 
-  /// The same, as fresh as asked for.
+  /// Returns the number of matching records for each value of a field. The result is as fresh as `consistency`
+  /// requires.
   @_disfavoredOverload
   public func count<Field: Indexable & Hashable>(by field: KeyPath<Value, Field>, _ consistency: ReadConsistency)
     async throws -> [Field:
@@ -104,15 +113,17 @@ extension RecordSelecting {
     try await aggregate(consistency, fileID, line) { try $0.counts(by: Column(field)) }
   }
 
-  /// The least value of a field; nil without records. It costs as much as the first record in that order.
+  /// Returns the least value of a field among the matching records in this instance's data, or nil if none match. It
+  /// costs as much as reading the first record in that order.
   ///
-  /// - Throws: as ``RecordSelection/page(_:after:)``.
+  /// - Throws: the errors of ``RecordSelection/page(_:after:)``.
   @_disfavoredOverload
   public func minimum<Field: Indexable>(_ field: KeyPath<Value, Field>) throws -> Field? {
     try minimum(field, fileID: #fileID)
   }
 
-  /// The same, as fresh as asked for.
+  /// Returns the least value of a field among the matching records, or nil if none match. The result is as fresh as
+  /// `consistency` requires.
   @_disfavoredOverload
   public func minimum<Field: Indexable>(_ field: KeyPath<Value, Field>, _ consistency: ReadConsistency) async throws
     -> Field?
@@ -127,13 +138,15 @@ extension RecordSelecting {
     try await aggregate(consistency, fileID, line) { try $0.extreme(field, .ascending) }
   }
 
-  /// The least value of an optional field that is not nil; nil if there is none.
+  /// Returns the least value of an optional field among the matching records in this instance's data. Nil values are
+  /// ignored, and the result is nil if there are no other values.
   @_disfavoredOverload
   public func minimum<Field: Indexable>(_ field: KeyPath<Value, Field?>) throws -> Field? {
     try minimum(field, fileID: #fileID)
   }
 
-  /// The same, as fresh as asked for.
+  /// Returns the least value of an optional field among the matching records. Nil values are ignored, and the result is
+  /// nil if there are no other values. The result is as fresh as `consistency` requires.
   @_disfavoredOverload
   public func minimum<Field: Indexable>(_ field: KeyPath<Value, Field?>, _ consistency: ReadConsistency) async throws
     -> Field?
@@ -148,15 +161,17 @@ extension RecordSelecting {
     try await aggregate(consistency, fileID, line) { try $0.extreme(field, .ascending) } ?? nil
   }
 
-  /// The greatest value of a field; nil without records. It costs as much as the first record in that order.
+  /// Returns the greatest value of a field among the matching records in this instance's data, or nil if none match. It
+  /// costs as much as reading the first record in that order.
   ///
-  /// - Throws: as ``RecordSelection/page(_:after:)``.
+  /// - Throws: the errors of ``RecordSelection/page(_:after:)``.
   @_disfavoredOverload
   public func maximum<Field: Indexable>(_ field: KeyPath<Value, Field>) throws -> Field? {
     try maximum(field, fileID: #fileID)
   }
 
-  /// The same, as fresh as asked for.
+  /// Returns the greatest value of a field among the matching records, or nil if none match. The result is as fresh as
+  /// `consistency` requires.
   @_disfavoredOverload
   public func maximum<Field: Indexable>(_ field: KeyPath<Value, Field>, _ consistency: ReadConsistency) async throws
     -> Field?
@@ -171,13 +186,15 @@ extension RecordSelecting {
     try await aggregate(consistency, fileID, line) { try $0.extreme(field, .descending) }
   }
 
-  /// The greatest value of an optional field that is not nil; nil if there is none.
+  /// Returns the greatest value of an optional field among the matching records in this instance's data. Nil values are
+  /// ignored, and the result is nil if there are no other values.
   @_disfavoredOverload
   public func maximum<Field: Indexable>(_ field: KeyPath<Value, Field?>) throws -> Field? {
     try maximum(field, fileID: #fileID)
   }
 
-  /// The same, as fresh as asked for.
+  /// Returns the greatest value of an optional field among the matching records. Nil values are ignored, and the result
+  /// is nil if there are no other values. The result is as fresh as `consistency` requires.
   @_disfavoredOverload
   public func maximum<Field: Indexable>(_ field: KeyPath<Value, Field?>, _ consistency: ReadConsistency) async throws
     -> Field?
@@ -204,15 +221,16 @@ extension RecordSelecting {
   }
 }
 
-/// The `db` of a closure: a ``Reader`` or a ``Writer``. Only this package adds conformances.
+/// Computes sums, averages and other aggregates of records inside a closure. The closure's `db`, a ``Reader`` or a
+/// ``Writer``, conforms. Only this package adds conformances.
 public protocol RecordAggregating: ~Copyable {
-  /// The other methods call this.
+  /// Computes an aggregate in this database. The methods for sums, counts and other aggregates call this requirement.
   @_documentation(visibility: internal)
   borrowing func aggregate<Value, Result>(_ aggregate: RecordAggregate<Value, Result>) throws -> Result
 }
 
 extension Reader: RecordAggregating {
-  /// Computes it in this database.
+  /// Computes an aggregate, such as a sum or a count, in this database.
   @_documentation(visibility: internal)
   public borrowing func aggregate<Value, Result>(_ aggregate: RecordAggregate<Value, Result>) throws -> Result {
     let _: RecordSchema<Value> = try schema()
@@ -221,7 +239,8 @@ extension Reader: RecordAggregating {
 }
 
 extension Writer: RecordAggregating {
-  /// Computes it in this database.
+  /// Computes an aggregate, such as a sum or a count, in this database. The result includes what the closure has
+  /// written so far.
   @_documentation(visibility: internal)
   public borrowing func aggregate<Value, Result>(_ aggregate: RecordAggregate<Value, Result>) throws -> Result {
     try reader.aggregate(aggregate)
@@ -229,21 +248,24 @@ extension Writer: RecordAggregating {
 }
 
 extension RecordAggregating where Self: ~Copyable {
-  /// See ``RecordSelecting/sum(_:)``.
+  /// Returns the sum of a field over the records that match `query`, or 0 if none match. See
+  /// ``RecordSelecting/sum(_:)``.
   public borrowing func sum<Value, Field: Summable>(_ field: KeyPath<Value, Field>, of query: RecordQuery<Value>) throws
     -> Field.Sum
   {
     try aggregate(try query.sum(field))
   }
 
-  /// See ``RecordSelecting/sum(_:by:)``.
+  /// Groups the records that match `query` by `group`, and returns the sum of `field` for each group. See
+  /// ``RecordSelecting/sum(_:by:)``.
   public borrowing func sum<Value, Field: Summable, Group: Indexable & Hashable>(
     _ field: KeyPath<Value, Field>, by group: KeyPath<Value, Group>, of query: RecordQuery<Value>
   ) throws -> [Group: Field.Sum] {
     try aggregate(try query.sums(field, by: Column(group)))
   }
 
-  /// See ``RecordSelecting/average(_:)``.
+  /// Returns the average of a field over the records that match `query`. Nil values are ignored, and the result is nil
+  /// if there are no other values. See ``RecordSelecting/average(_:)``.
   public borrowing func average<Value, Field: Summable>(_ field: KeyPath<Value, Field>, of query: RecordQuery<Value>)
     throws -> Field
     .Average?
@@ -251,7 +273,7 @@ extension RecordAggregating where Self: ~Copyable {
     try aggregate(try query.average(field))
   }
 
-  /// See ``RecordSelecting/count(by:)``.
+  /// Returns the number of records that match `query` for each value of a field. See ``RecordSelecting/count(by:)``.
   public borrowing func count<Value, Field: Indexable & Hashable>(
     by field: KeyPath<Value, Field>, of query: RecordQuery<Value>
   ) throws
@@ -260,28 +282,30 @@ extension RecordAggregating where Self: ~Copyable {
     try aggregate(try query.counts(by: Column(field)))
   }
 
-  /// The least value of a field; nil without records.
+  /// Returns the least value of a field among the records that match `query`, or nil if none match.
   public borrowing func minimum<Value, Field: Indexable>(_ field: KeyPath<Value, Field>, of query: RecordQuery<Value>)
     throws -> Field?
   {
     try aggregate(try query.extreme(field, .ascending))
   }
 
-  /// The least value of an optional field that is not nil; nil if there is none.
+  /// Returns the least value of an optional field among the records that match `query`. Nil values are ignored, and the
+  /// result is nil if there are no other values.
   public borrowing func minimum<Value, Field: Indexable>(_ field: KeyPath<Value, Field?>, of query: RecordQuery<Value>)
     throws -> Field?
   {
     try aggregate(try query.extreme(field, .ascending)) ?? nil
   }
 
-  /// The greatest value of a field; nil without records.
+  /// Returns the greatest value of a field among the records that match `query`, or nil if none match.
   public borrowing func maximum<Value, Field: Indexable>(_ field: KeyPath<Value, Field>, of query: RecordQuery<Value>)
     throws -> Field?
   {
     try aggregate(try query.extreme(field, .descending))
   }
 
-  /// The greatest value of an optional field that is not nil; nil if there is none.
+  /// Returns the greatest value of an optional field among the records that match `query`. Nil values are ignored, and
+  /// the result is nil if there are no other values.
   public borrowing func maximum<Value, Field: Indexable>(_ field: KeyPath<Value, Field?>, of query: RecordQuery<Value>)
     throws -> Field?
   {

@@ -86,8 +86,8 @@ struct BatchRun {
     var work: Duration = .zero
     var changes: (before: Int64, after: Int64) = (0, 0)
     let result: (mark: BatchMark, stored: Bytes?)? = try await transaction { [self] db in
-      let watch: KeyTracker? = db.reader.direct.watch
-      if hasClusterFallback { watch?.isExempt = true } else { watch?.note(obstacle: TernError.noBatches.message) }
+      let tracker: KeyTracker? = db.reader.direct.tracker
+      if hasClusterFallback { tracker?.isExempt = true } else { tracker?.note(obstacle: TernError.noBatches.message) }
       changes.before = db.changeCount
       defer { changes.after = db.changeCount + db.commitChangeCount }
       guard try migration?.read(in: db.reader) == stored else { return nil }

@@ -20,9 +20,10 @@ extension KeyspaceTransacting {
   /// every instance can call this at every start. A closure that has thrown runs again. For many records, see
   /// <doc:Transactions#Migrations>.
   ///
-  /// - Returns: whether this call has applied it.
-  /// - Throws: as ``transaction(database:within:durability:fileID:line:_:)``; ``TernError/Code/configuration`` if the
-  ///   name belongs to a change in batches. After ``TernError/Code/outcomeUnknown``, call again.
+  /// - Returns: whether this call has applied the closure.
+  /// - Throws: the errors of ``transaction(database:within:durability:fileID:line:_:)``;
+  ///   ``TernError/Code/configuration`` if the name belongs to a change in batches. After
+  ///   ``TernError/Code/outcomeUnknown``, call again.
   @discardableResult
   public nonisolated(nonsending) func migrate(
     _ name: String, fileID: StaticString = #fileID, line: UInt = #line, _ body: (borrowing Writer) throws -> Void

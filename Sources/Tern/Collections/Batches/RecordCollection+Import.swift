@@ -1,14 +1,15 @@
 extension RecordCollection {
-  /// Adds records in short transactions, so that other calls go on. It holds at most 256 of them at a time. See
-  /// <doc:Transactions#Large-changes>.
+  /// Adds records in short transactions, so that other calls can run in between. It holds at most 256 records at a
+  /// time. See <doc:Transactions#Large-changes>.
   ///
   /// - Parameter migration: a name under which the progress is stored with each batch. A call with that name, on any
   ///   instance, skips the records that were inserted, so it needs the same input in the same order. It inserts nothing
   ///   after the migration has finished.
-  /// - Returns: the number of records; for a migration, that of all its calls.
-  /// - Throws: errors of `progress`; `CancellationError`; as ``insert(_:expiresIn:)``; ``TernError/Code/configuration``
-  ///   if the name belongs to another operation, or the skipped records have other ids; ``TernError/Code/severalSlots``
-  ///   on a Redis Cluster. Earlier batches stay, and ``TernError/isOutcomeUnknown`` is set if there were any.
+  /// - Returns: the number of inserted records. For a migration, this is the total of all its calls.
+  /// - Throws: errors of `progress`; `CancellationError`; the errors of ``insert(_:expiresIn:)``;
+  ///   ``TernError/Code/configuration`` if the name belongs to another operation, or the skipped records have other
+  ///   ids; ``TernError/Code/severalSlots`` on a Redis Cluster. Earlier batches stay committed, and
+  ///   ``TernError/isOutcomeUnknown`` is set if there were any.
   @discardableResult
   public nonisolated(nonsending) func insertInBatches<Input: Sequence>(
     _ records: Input, expiresIn lifetime: Duration? = nil, migration: String? = nil,
@@ -24,7 +25,8 @@ extension RecordCollection {
     }
   }
 
-  /// The same for an `AsyncSequence`. A batch waits until 256 elements have arrived, or the sequence has ended.
+  /// Adds the records of an `AsyncSequence` in short transactions, and returns their number. A batch waits until 256
+  /// elements have arrived, or the sequence has ended. See <doc:Transactions#Large-changes>.
   @discardableResult
   public nonisolated(nonsending) func insertInBatches<Input: AsyncSequence>(
     _ records: Input, expiresIn lifetime: Duration? = nil, migration: String? = nil,
@@ -37,8 +39,9 @@ extension RecordCollection {
     }
   }
 
-  /// Adds a record with a new id for each row, in batches like those for whole records. Rows have no ids to compare, so
-  /// a migration that continues cannot notice that their order has changed.
+  /// Adds a record with a new id for each row, in short transactions, and returns the number of records. Rows have no
+  /// ids to compare, so a migration that continues cannot notice that their order has changed. See
+  /// <doc:Transactions#Large-changes>.
   ///
   /// - Parameter make: runs under the node's lock, and may be called several times for a row, so it must have no side
   ///   effects.
@@ -56,7 +59,11 @@ extension RecordCollection {
     }
   }
 
-  /// The same for an `AsyncSequence`. A batch waits until 256 elements have arrived, or the sequence has ended.
+  /// Adds a record with a new id for each row of an `AsyncSequence`, in short transactions, and returns the number of
+  /// records. A batch waits until 256 elements have arrived, or the sequence has ended. See
+  /// <doc:Transactions#Large-changes>.
+  ///
+  /// - Parameter make: may be called several times for a row, so it must have no side effects.
   @discardableResult
   public nonisolated(nonsending) func insertInBatches<Input: AsyncSequence>(
     _ rows: Input, expiresIn lifetime: Duration? = nil, migration: String? = nil,

@@ -1,21 +1,21 @@
 extension RecordSelecting {
-  /// Changes the matching records in short transactions, so that other calls go on. See
+  /// Changes the matching records in short transactions, so that other calls can run in between. See
   /// <doc:Transactions#Large-changes>.
   ///
-  /// It goes by id, whatever the query's order, and checks the condition again in each transaction. A record that
-  /// matches from the start until its turn is changed exactly once. One that is inserted or begins to match meanwhile
-  /// is changed at most once.
+  /// The call visits the records by id, whatever the query's order, and checks the condition again in each transaction.
+  /// A record that matches from the start until the call reaches it is changed exactly once. A record that is inserted
+  /// or begins to match meanwhile is changed at most once.
   ///
   /// - Parameters:
   ///   - migration: a name under which the progress is stored with each batch. A call with that name, on any instance,
-  ///     continues there, and changes nothing after the migration has finished.
+  ///     continues from the stored progress, and changes nothing after the migration has finished.
   ///   - change: runs under the node's lock, and may be called several times for a record, so it must have no side
   ///     effects.
-  /// - Returns: the number of records; for a migration, that of all its calls.
-  /// - Throws: errors of `change` and `progress`; `CancellationError`; as ``RecordSelection/update(fileID:line:_:)``
-  ///   and ``RecordSelection/page(_:after:_:)``; ``TernError/Code/configuration`` if the name belongs to another
-  ///   operation; ``TernError/Code/severalSlots`` on a Redis Cluster. Earlier batches stay, and
-  ///   ``TernError/isOutcomeUnknown`` is set if there were any.
+  /// - Returns: the number of changed records. For a migration, this is the total of all its calls.
+  /// - Throws: errors of `change` and `progress`; `CancellationError`; the errors of
+  ///   ``RecordSelection/update(fileID:line:_:)`` and ``RecordSelection/page(_:after:_:)``;
+  ///   ``TernError/Code/configuration`` if the name belongs to another operation; ``TernError/Code/severalSlots`` on a
+  ///   Redis Cluster. Earlier batches stay committed, and ``TernError/isOutcomeUnknown`` is set if there were any.
   @discardableResult
   public nonisolated(nonsending) func updateInBatches(
     migration: String? = nil, progress: RecordProgress.Handler = { _ in }, fileID: StaticString = #fileID,
@@ -33,8 +33,8 @@ extension RecordSelecting {
   /// Removes the matching records in short transactions. The rules, the result and the errors are those of
   /// ``updateInBatches(migration:progress:fileID:line:_:)``.
   ///
-  /// References are applied for each record, within its batch. If many records refer to one, or forbid its removal,
-  /// delete those first.
+  /// The rules of references are applied for each record, within its batch. If many records refer to one record, or
+  /// forbid its removal, delete the referring records first.
   @discardableResult
   public nonisolated(nonsending) func deleteInBatches(
     migration: String? = nil, progress: RecordProgress.Handler = { _ in }, fileID: StaticString = #fileID,

@@ -4,9 +4,9 @@ internal import TernSharding
 
 /// Writes, from any instance. Each is applied once, also if the leader fails meanwhile.
 extension RecordCollection {
-  /// Adds a record. New ids will be higher than an integer id that you have chosen.
+  /// Adds a record. If its id is an integer, the ids that Tern assigns later are higher.
   ///
-  /// - Parameter lifetime: after which the record is removed; nil: never.
+  /// - Parameter lifetime: the time after which the record is removed, or nil to keep the record.
   /// - Throws: ``TernError/Code/duplicate`` if its id is taken, or its values in a unique index are.
   ///   ``TernError/Code/notEncodable`` if it exceeds a limit (<doc:Limits>), or has NaN. ``TernError/Code/reference``
   ///   if it refers to a record that does not exist. ``TernError/Code/newerVersion`` or
@@ -31,7 +31,7 @@ extension RecordCollection {
   /// Adds a record unless its id is taken, and returns whether it was added. An existing record keeps its fields and
   /// its lifetime.
   ///
-  /// - Throws: as ``insert(_:expiresIn:)``, but not for the id.
+  /// - Throws: the errors of ``insert(_:expiresIn:)``, except that a taken id is not an error.
   @discardableResult @_disfavoredOverload
   public func insertIfAbsent(_ record: Value, expiresIn lifetime: Duration? = nil) async throws -> Bool {
     try await insertIfAbsent(record, expiresIn: lifetime, fileID: #fileID)
@@ -50,7 +50,7 @@ extension RecordCollection {
   ///
   /// - Parameter make: gets the id. It is called again if that id turns out to be taken, so use only the id of the
   ///   returned record elsewhere. With a partition key it is always called several times, within a transaction.
-  /// - Throws: errors of `make`, and as ``insert(_:expiresIn:)``.
+  /// - Throws: errors of `make`; the errors of ``insert(_:expiresIn:)``.
   @discardableResult @_disfavoredOverload
   public nonisolated(nonsending) func insert(
     expiresIn lifetime: Duration? = nil, _ make: (Value.ID) throws -> Value
@@ -80,10 +80,10 @@ extension RecordCollection {
     return record
   }
 
-  /// Adds a record, or replaces whatever its key holds, with its lifetime and any fields that this type does not know.
-  /// To keep these, use ``update(_:_:)``.
+  /// Adds a record, or replaces whatever its key holds, including the lifetime and any fields that this type does not
+  /// know. To keep the lifetime and those fields, use ``update(_:_:)``.
   ///
-  /// - Throws: as ``insert(_:expiresIn:)``, but not for the id.
+  /// - Throws: the errors of ``insert(_:expiresIn:)``, except that a taken id is not an error.
   @_disfavoredOverload
   public func upsert(_ record: Value, expiresIn lifetime: Duration? = nil) async throws {
     try await upsert(record, expiresIn: lifetime, fileID: #fileID)
@@ -97,14 +97,14 @@ extension RecordCollection {
     _ = try await withStore(meter: meter(.upsert, fileID, line)) { try await $0.put(record, isNew: false, lifetime) }
   }
 
-  /// Changes a record, and returns it; nil if there is none. It keeps its lifetime, and the fields that this type does
-  /// not know.
+  /// Changes the record with this id and returns it, or returns nil if there is none. The record keeps its lifetime,
+  /// and the fields that this type does not know.
   ///
   /// No concurrent write is lost: if the record has changed since it was read, `change` runs again.
   ///
   /// - Parameter change: may be called several times, so it must have no side effects.
-  /// - Throws: errors of `change`; ``TernError/Code/notConvertible`` if the key holds something else; as
-  ///   ``upsert(_:expiresIn:)``.
+  /// - Throws: errors of `change`; ``TernError/Code/notConvertible`` if the key holds something other than such a
+  ///   record; the errors of ``upsert(_:expiresIn:)``.
   @discardableResult @_disfavoredOverload
   public nonisolated(nonsending) func update(_ id: Value.ID, _ change: (inout Value) throws -> Void) async throws
     -> Value?
@@ -120,10 +120,10 @@ extension RecordCollection {
     try await withStore(meter: meter(.update, fileID, line)) { try await $0.update(id, change) }
   }
 
-  /// Removes a record, or whatever else its key holds. Returns whether there was something.
+  /// Removes the record with this id, or whatever else its key holds. Returns whether the key existed.
   ///
-  /// - Throws: ``TernError/Code/reference`` if another record refers to it, and forbids that; the errors of
-  ///   `Leader.run`.
+  /// - Throws: ``TernError/Code/reference`` if another record refers to the record with the rule `restrict`; the errors
+  ///   of `Leader.run`.
   @discardableResult
   public func delete(_ id: Value.ID, fileID: StaticString = #fileID, line: UInt = #line) async throws -> Bool {
     guard !schema.isReferredTo else {
@@ -132,11 +132,13 @@ extension RecordCollection {
     return try await withStore(meter: meter(.delete, fileID, line)) { try await $0.delete(id) }
   }
 
-  /// ``delete(_:fileID:line:)`` as a function value.
+  /// Removes the record with this id, and returns whether its key existed. This overload of ``delete(_:fileID:line:)``
+  /// can be used as a function value.
   @discardableResult @_disfavoredOverload
   public func delete(_ id: Value.ID) async throws -> Bool { try await delete(id, fileID: #fileID) }
 
-  /// Lets a record expire after `lifetime`, or never for nil. Returns whether that has changed it.
+  /// Lets the record with this id expire after `lifetime`, or never if `lifetime` is nil. Returns whether the record
+  /// was changed.
   ///
   /// - Throws: the errors of `Leader.run`.
   @discardableResult @_disfavoredOverload

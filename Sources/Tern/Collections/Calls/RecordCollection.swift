@@ -22,7 +22,7 @@ extension KeyspaceLeading {
 
 /// The records of one ``Record`` type, on any instance of a cluster. See <doc:Collections>.
 ///
-/// New code uses ``TernRecords`` instead, whose reads are right in a cluster.
+/// New code should use ``TernRecords`` instead, whose reads are up to date on every instance of a cluster by default.
 ///
 /// Writes go to the leader, and return when they are durable and this instance shows them. Reads without a
 /// ``ReadConsistency`` are ``ReadConsistency/local``: they run on the caller's thread, and use no network.
@@ -32,7 +32,7 @@ public struct RecordCollection<Value: Record>: Sendable {
   var backend: Backend { state.backend }
   /// nil in a simulation and on a Redis Cluster.
   @inline(__always)
-  var places: CallSiteTable? { state.places }
+  var callSites: CallSiteTable? { state.callSites }
 
   /// - Parameter refusal: the error of every call, if the caller's options do not fit the backend
   init(_ backend: Backend, refusal: TernError? = nil) {
@@ -65,7 +65,7 @@ public struct RecordCollection<Value: Record>: Sendable {
   @inline(__always)
   var obstacles: ObstacleNotes? { state.obstacles?.isOn == true ? state.obstacles : nil }
 
-  /// Calls have hidden overloads that know their place, as in Located.swift.
+  /// Calls have hidden overloads that know their call site, as in Located.swift.
   @inline(__always)
   func noteLocalRead(_ fileID: StaticString, _ line: UInt) {
     obstacles?.noteLocalRead(of: schema.layout.name, at: CallSite(fileID, line))
@@ -94,13 +94,15 @@ public struct RecordCollection<Value: Record>: Sendable {
     }
   }
 
-  /// The key of a record: `ticket:7`. On a ``RedisClusterKeyspace`` a hash tag comes before it, unless the type has a
-  /// partition key, whose value decides about the tag.
+  /// The key of a record: `ticket:7`. On a ``RedisClusterKeyspace`` the key begins with a hash tag. If the type has a
+  /// partition key, the tag depends on that field's value, so this method leaves the tag out.
   ///
   /// - Throws: ``TernError/Code/notEncodable`` if the id is too long.
   public func key(of id: Value.ID) throws(TernError) -> Bytes {
     let key: RecordSchema<Value>.Key = try schema.key(id)
-    guard let spellings: IDSpellings = schema.spellings(of: key) else { return backend.storedKey(of: key.name, schema: schema) }
+    guard let spellings: IDSpellings = schema.spellings(of: key) else {
+      return backend.storedKey(of: key.name, schema: schema)
+    }
     let found: Bytes? = try? state.instance?.read { db in
       db.exemptCall(of: schema)
       return spellings.find(in: db)
@@ -110,10 +112,11 @@ public struct RecordCollection<Value: Record>: Sendable {
 
   // MARK: by id
 
-  /// The record in this instance's data; nil if there is none. O(1).
+  /// Returns the record with this id in this instance's data, or nil if there is none. O(1).
   ///
-  /// - Throws: ``TernError/Code/notConvertible`` if its key holds something else; ``TernError/Code/newerVersion``; the
-  ///   errors of `Node.read`. On a Redis Cluster, which has no local data, ``TernError/Code/refused``.
+  /// - Throws: ``TernError/Code/notConvertible`` if its key holds something other than such a record;
+  ///   ``TernError/Code/newerVersion``; the errors of `Node.read`. On a Redis Cluster, which has no local data,
+  ///   ``TernError/Code/refused``.
   @_disfavoredOverload
   public func get(_ id: Value.ID) throws -> Value? { try get(id, fileID: #fileID) }
 
@@ -133,8 +136,8 @@ public struct RecordCollection<Value: Record>: Sendable {
     }
     let json: Bytes? = try schema.naming(key) { try host.string(at: key.name) }
     guard json != nil || schema.spellings(of: key) == nil else { return try get([id], fileID: fileID, line: line)[0] }
-    let (place, began): (CallSiteHandle?, Int) = beginGet(isFound: json != nil, fileID, line)
-    defer { if began != 0 { withExtendedLifetime(state) { place?.endBrief(since: began) } } }
+    let (callSite, began): (CallSiteHandle?, Int) = beginGet(isFound: json != nil, fileID, line)
+    defer { if began != 0 { withExtendedLifetime(state) { callSite?.endBrief(since: began) } } }
     guard let json else { return nil }
     return try schema.decode(json.array, id: key.id)
   }
@@ -143,21 +146,24 @@ public struct RecordCollection<Value: Record>: Sendable {
   private func record(_ id: Value.ID, in stored: RecordSnapshot.Stored, _ fileID: StaticString, _ line: UInt) throws
     -> Value?
   {
-    let (place, began): (CallSiteHandle?, Int) = beginGet(isFound: stored.exists, fileID, line)
-    defer { if began != 0 { withExtendedLifetime(state) { place?.endBrief(since: began) } } }
+    let (callSite, began): (CallSiteHandle?, Int) = beginGet(isFound: stored.exists, fileID, line)
+    defer { if began != 0 { withExtendedLifetime(state) { callSite?.endBrief(since: began) } } }
     return try stored.record(id, schema)
   }
 
   @inline(__always)
   private func beginGet(isFound: Bool, _ fileID: StaticString, _ line: UInt) -> (CallSiteHandle?, began: Int) {
-    guard let place: CallSiteHandle = place(.get, fileID, line) else { return (nil, 0) }
-    if isFound { place.add(1, to: .found) }
-    return (place, place.beginBrief())
+    guard let callSite: CallSiteHandle = place(.get, fileID, line) else { return (nil, 0) }
+    if isFound { callSite.add(1, to: .found) }
+    return (callSite, callSite.beginBrief())
   }
 
-  /// The records with these ids at one moment, in their order, and nil for each that does not exist.
+  /// Returns the records with these ids, in the order of `ids`, with nil for each record that does not exist. All are
+  /// read at one moment, from this instance's data.
   ///
-  /// - Throws: as for one id.
+  /// - Throws: ``TernError/Code/notConvertible`` if a key holds something other than such a record;
+  ///   ``TernError/Code/newerVersion``; the errors of `Node.read`. On a Redis Cluster, which has no local data,
+  ///   ``TernError/Code/refused``.
   @_disfavoredOverload
   public func get(_ ids: [Value.ID]) throws -> [Value?] { try get(ids, fileID: #fileID) }
 
@@ -172,9 +178,11 @@ public struct RecordCollection<Value: Record>: Sendable {
     }
   }
 
-  /// The record, as fresh as asked for. A Redis Cluster is always asked.
+  /// Returns the record with this id, or nil if there is none. The result is as fresh as `consistency` requires. On a
+  /// Redis Cluster, the call always asks a server.
   ///
-  /// - Throws: as above; ``TernError/Code/stale``.
+  /// - Throws: ``TernError/Code/notConvertible`` if a key holds something other than such a record;
+  ///   ``TernError/Code/newerVersion``; ``TernError/Code/stale`` at the time limit; the errors of `Node.read`.
   @_disfavoredOverload
   public func get(_ id: Value.ID, _ consistency: ReadConsistency) async throws -> Value? {
     try await get(id, consistency, fileID: #fileID)
@@ -211,9 +219,11 @@ public struct RecordCollection<Value: Record>: Sendable {
     return try await get([id], consistency, fileID: fileID, line: line)[0]
   }
 
-  /// The records, as fresh as asked for. On a Redis Cluster each is read at its own moment.
+  /// Returns the records with these ids, in the order of `ids`, with nil for each record that does not exist. The
+  /// result is as fresh as `consistency` requires. On a Redis Cluster, each record is read at its own moment.
   ///
-  /// - Throws: as above.
+  /// - Throws: ``TernError/Code/notConvertible`` if a key holds something other than such a record;
+  ///   ``TernError/Code/newerVersion``; ``TernError/Code/stale`` at the time limit; the errors of `Node.read`.
   @_disfavoredOverload
   public func get(_ ids: [Value.ID], _ consistency: ReadConsistency) async throws -> [Value?] {
     try await get(ids, consistency, fileID: #fileID)
@@ -272,7 +282,7 @@ public struct RecordCollection<Value: Record>: Sendable {
 
   /// The number of records in this instance's data. O(log n).
   ///
-  /// - Throws: as ``RecordSelection/count()``.
+  /// - Throws: the errors of ``RecordSelection/count()``.
   @_disfavoredOverload
   public func count() throws -> Int { try count(fileID: #fileID) }
 
@@ -281,7 +291,8 @@ public struct RecordCollection<Value: Record>: Sendable {
     try self.where(.all).count(fileID: fileID, line: line)
   }
 
-  /// The number of records, as fresh as asked for: see ``RecordSelection/count(_:)``.
+  /// Returns the number of records. The result is as fresh as `consistency` requires. See
+  /// ``RecordSelection/count(_:)``.
   @_disfavoredOverload
   public func count(_ consistency: ReadConsistency) async throws -> Int {
     try await count(consistency, fileID: #fileID)
@@ -294,7 +305,7 @@ public struct RecordCollection<Value: Record>: Sendable {
     try await self.where(.all).count(consistency, fileID: fileID, line: line)
   }
 
-  /// All records of this instance's data, by their ids: see ``RecordSelection/all()``.
+  /// Returns all records in this instance's data, sorted by id. See ``RecordSelection/all()``.
   @_disfavoredOverload
   public func all() throws -> [Value] { try all(fileID: #fileID) }
 
@@ -303,7 +314,8 @@ public struct RecordCollection<Value: Record>: Sendable {
     try self.where(.all).all(fileID: fileID, line: line)
   }
 
-  /// All records by their ids, as fresh as asked for: see ``RecordSelection/all(_:)``.
+  /// Returns all records, sorted by id. The result is as fresh as `consistency` requires. See
+  /// ``RecordSelection/all(_:)``.
   @_disfavoredOverload
   public func all(_ consistency: ReadConsistency) async throws -> [Value] {
     try await all(consistency, fileID: #fileID)
@@ -316,7 +328,8 @@ public struct RecordCollection<Value: Record>: Sendable {
     try await self.where(.all).all(consistency, fileID: fileID, line: line)
   }
 
-  /// Up to `size` records by their ids: see ``RecordSelection/page(_:after:)``.
+  /// Returns up to `size` records in this instance's data, sorted by id and starting after `cursor`. See
+  /// ``RecordSelection/page(_:after:)``.
   @_disfavoredOverload
   public func page(_ size: Int, after cursor: RecordCursor? = nil) throws -> RecordPage<Value> {
     try page(size, after: cursor, fileID: #fileID)
@@ -331,7 +344,8 @@ public struct RecordCollection<Value: Record>: Sendable {
     try self.where(.all).page(size, after: cursor, fileID: fileID, line: line)
   }
 
-  /// Up to `size` records by their ids, as fresh as asked for: see ``RecordSelection/page(_:after:_:)``.
+  /// Returns up to `size` records, sorted by id and starting after `cursor`. The result is as fresh as `consistency`
+  /// requires. See ``RecordSelection/page(_:after:_:)``.
   @_disfavoredOverload
   public func page(_ size: Int, after cursor: RecordCursor? = nil, _ consistency: ReadConsistency) async throws
     -> RecordPage<Value>
@@ -347,7 +361,8 @@ public struct RecordCollection<Value: Record>: Sendable {
     try await self.where(.all).page(size, after: cursor, consistency, fileID: fileID, line: line)
   }
 
-  /// All records, and again whenever they have changed: see ``RecordSelection/observe(limit:)``.
+  /// Returns a sequence that delivers all records, and delivers them again whenever they have changed. See
+  /// ``RecordSelection/observe(limit:)``.
   @_disfavoredOverload
   public func observe(limit: Int? = nil) -> LiveQuery<Value> { observe(limit: limit, fileID: #fileID) }
 
@@ -370,7 +385,7 @@ public struct RecordCollection<Value: Record>: Sendable {
   ///
   /// It reads a snapshot. If the type has indexes or text ids, that takes time in proportion to the records.
   ///
-  /// - Throws: as ``RecordSelection/count()``.
+  /// - Throws: the errors of ``RecordSelection/count()``.
   public func problems() throws -> [TernError] {
     obstacles?.note("problems()", of: schema.layout.name, advice: "remove the call")
     return try diagnose { try $0.search(schema) { try schema.problems(in: $0).map(\.error) } }
@@ -381,9 +396,9 @@ extension Reader {
   /// For `slotCheck`: the closure is a part of a collection's call, which a Redis Cluster serves in another way, if it
   /// can wait for that.
   borrowing func exemptCall<Value>(of schema: RecordSchema<Value>, isSynchronous: Bool = false) {
-    direct.watch?.isExempt = true
+    direct.tracker?.isExempt = true
     guard isSynchronous else { return }
-    direct.watch?.note(
+    direct.tracker?.note(
       obstacle:
         """
         a read of '\(schema.layout.name)' without a ReadConsistency cannot wait for a Redis Cluster: use \
@@ -401,7 +416,7 @@ private final class CollectionState: Sendable {
   let queue: QueueHandle?
   let successor: Successor?
   let reads: NodeReads?
-  let places: CallSiteTable?
+  let callSites: CallSiteTable?
   let obstacles: ObstacleNotes?
   let database: Int
   /// The instance is past its first sync.
@@ -416,7 +431,7 @@ private final class CollectionState: Sendable {
     successor = if case .node(let leader, _) = backend { leader.node.successor } else { nil }
     reads = if case .node(let leader, _) = backend { leader.node.reads } else { nil }
     obstacles = if case .node(let leader, _) = backend { leader.node.closures.obstacles } else { nil }
-    places = reads?.context.places
+    callSites = reads?.context.places
     database = backend.host?.commitOptions.database ?? 0
     queue = backend.host.map(QueueHandle.init)
   }

@@ -8,8 +8,8 @@ internal import TernSharding
 extension Reader {
   /// The record with this id; nil if there is none. O(1).
   ///
-  /// - Throws: ``TernError/Code/notConvertible`` if its key holds something else; ``TernError/Code/noSuchDatabase``
-  ///   outside of database 0.
+  /// - Throws: ``TernError/Code/notConvertible`` if its key holds something other than such a record;
+  ///   ``TernError/Code/noSuchDatabase`` outside of database 0.
   public borrowing func get<Value: Record>(_ type: Value.Type, id: Value.ID) throws -> Value? {
     try record(id, try schema())
   }
@@ -34,10 +34,11 @@ extension Reader {
     return try schema.decode(json.array, id: key.id)
   }
 
-  /// See ``RecordSelection/page(_:after:)``.
+  /// Returns up to `size` records that match `query`, starting after `cursor`. See ``RecordSelection/page(_:after:)``.
   ///
-  /// - Throws: ``TernError/Code/invalidQuery``, ``TernError/Code/noIndex``, ``TernError/Code/loading``; as there for a
-  ///   record that cannot be read.
+  /// - Throws: ``TernError/Code/invalidQuery``, ``TernError/Code/noIndex``, ``TernError/Code/loading``;
+  ///   ``TernError/Code/notConvertible`` or ``TernError/Code/newerVersion`` if this instance cannot read a record of
+  ///   the collection.
   public borrowing func page<Value>(_ query: RecordQuery<Value>, size: Int, after cursor: RecordCursor? = nil) throws
     -> RecordPage<Value>
   {
@@ -46,21 +47,21 @@ extension Reader {
     }
   }
 
-  /// All matching records.
+  /// Returns all records that match `query`.
   ///
-  /// - Throws: as ``page(_:size:after:)``.
+  /// - Throws: the errors of ``page(_:size:after:)``.
   public borrowing func all<Value>(_ query: RecordQuery<Value>) throws -> [Value] {
     try page(query, size: .max).records
   }
 
   /// The first matching record; nil if there is none.
   ///
-  /// - Throws: as ``page(_:size:after:)``.
+  /// - Throws: the errors of ``page(_:size:after:)``.
   public borrowing func first<Value>(_ query: RecordQuery<Value>) throws -> Value? { try page(query, size: 1).first }
 
   /// The number of matching records.
   ///
-  /// - Throws: as ``page(_:size:after:)``.
+  /// - Throws: the errors of ``page(_:size:after:)``.
   public borrowing func count<Value>(of query: RecordQuery<Value>) throws -> Int {
     let query: RecordSearch<Value> = try RecordSearch(query, try schema()).resolved(in: self)
     let uncopied: Int = try cover(query, .count)
@@ -71,9 +72,9 @@ extension Reader {
     return count &+ uncopied
   }
 
-  /// Whether any record matches. It stops at the first one.
+  /// Whether any record matches `query`. The search stops at the first match.
   ///
-  /// - Throws: as ``page(_:size:after:)``.
+  /// - Throws: the errors of ``page(_:size:after:)``.
   public borrowing func exists<Value>(_ query: RecordQuery<Value>) throws -> Bool {
     try run(try RecordSearch(query.unordered, try schema()), needing: .page(size: 1, after: nil)) {
       try SearchRun($0, in: $1).exists()
@@ -91,7 +92,7 @@ extension Reader {
     return .shared
   }
 
-  /// Also tells the watch that the key is that of a record.
+  /// Returns the key for an id, and tells the tracker that the key belongs to a record.
   borrowing func key<Value>(_ id: Value.ID, _ schema: RecordSchema<Value>) throws(TernError) -> RecordSchema<Value>.Key
   {
     let key: RecordSchema<Value>.Key = try schema.locate(schema.key(id), in: self)
@@ -105,7 +106,7 @@ extension Reader {
       do { values.append(try get(key.name, as: Bytes.self)) } catch { throw RecordSchema<Value>.named(error, key) }
     }
     if values.contains(nil) {
-      direct.watch?.singleReadCount += 1
+      direct.tracker?.singleReadCount += 1
       try checkFirstSync()
     }
     return values
@@ -136,39 +137,49 @@ extension Reader {
   }
 }
 
-/// Records within a transaction, beside those of other collections, jobs and plain keys. Queries see what it has
-/// written so far.
+/// Records within a transaction, beside those of other collections, jobs and plain keys. Queries see what the
+/// transaction has written so far.
 extension Writer {
+  /// Returns the record with this id, or nil if there is none. The result includes what the closure has written so far.
   /// See ``Reader/get(_:id:)``.
   public borrowing func get<Value: Record>(_ type: Value.Type, id: Value.ID) throws -> Value? {
     try reader.get(type, id: id)
   }
 
-  /// See ``Reader/page(_:size:after:)``.
+  /// Returns up to `size` records that match `query`, starting after `cursor`. The result includes what the closure has
+  /// written so far. See ``Reader/page(_:size:after:)``.
   public borrowing func page<Value>(_ query: RecordQuery<Value>, size: Int, after cursor: RecordCursor? = nil) throws
     -> RecordPage<Value>
   {
     try reader.page(query, size: size, after: cursor)
   }
 
-  /// See ``Reader/all(_:)``.
+  /// Returns all records that match `query`. The result includes what the closure has written so far. See
+  /// ``Reader/all(_:)``.
   public borrowing func all<Value>(_ query: RecordQuery<Value>) throws -> [Value] { try reader.all(query) }
 
-  /// See ``Reader/first(_:)``.
+  /// Returns the first record that matches `query`, or nil if there is none. The result includes what the closure has
+  /// written so far. See ``Reader/first(_:)``.
   public borrowing func first<Value>(_ query: RecordQuery<Value>) throws -> Value? { try reader.first(query) }
 
-  /// See ``Reader/count(of:)``.
+  /// Returns the number of records that match `query`. The result includes what the closure has written so far. See
+  /// ``Reader/count(of:)``.
   public borrowing func count<Value>(of query: RecordQuery<Value>) throws -> Int { try reader.count(of: query) }
 
-  /// Whether any record matches. It stops at the first one, and throws as ``Reader/page(_:size:after:)``.
+  /// Whether any record matches `query`. The search stops at the first match.
+  ///
+  /// - Throws: the errors of ``Reader/page(_:size:after:)``.
   public borrowing func exists<Value>(_ query: RecordQuery<Value>) throws -> Bool { try reader.exists(query) }
 
-  /// See ``RecordCollection/insert(_:expiresIn:)``. A type with a unique index needs its collection, as queries do.
+  /// Adds a record, or throws ``TernError/Code/duplicate`` if its id or its values in a unique index are taken. If the
+  /// type has a unique index, this node must have declared its collection. See
+  /// ``RecordCollection/insert(_:expiresIn:)``.
   public borrowing func insert<Value: Record>(_ record: Value, expiresIn lifetime: Duration? = nil) throws {
     if let taken: Bytes = try put(new: record, lifetime) { throw TernError.exists(taken) }
   }
 
-  /// See ``RecordCollection/insertIfAbsent(_:expiresIn:)``.
+  /// Adds a record unless its id is taken, and returns whether it was added. See
+  /// ``RecordCollection/insertIfAbsent(_:expiresIn:)``.
   @discardableResult
   public borrowing func insertIfAbsent<Value: Record>(_ record: Value, expiresIn lifetime: Duration? = nil) throws
     -> Bool
@@ -187,7 +198,7 @@ extension Writer {
     return nil
   }
 
-  /// See ``RecordCollection/insert(expiresIn:_:)``.
+  /// Adds the record that `make` creates for a new id, and returns it. See ``RecordCollection/insert(expiresIn:_:)``.
   @discardableResult
   public borrowing func insert<Value: Record>(
     _ type: Value.Type, expiresIn lifetime: Duration? = nil, _ make: (Value.ID) throws -> Value
@@ -209,7 +220,8 @@ extension Writer {
     return record
   }
 
-  /// See ``RecordCollection/upsert(_:expiresIn:)``.
+  /// Adds a record, or replaces whatever its key holds, including the lifetime. See
+  /// ``RecordCollection/upsert(_:expiresIn:)``.
   public borrowing func upsert<Value: Record>(_ record: Value, expiresIn lifetime: Duration? = nil) throws {
     try put(withOwnID: record, lifetime, try reader.schema())
   }
@@ -248,10 +260,11 @@ extension Writer {
       guard schema.partition(of: stored) == partition else { throw TernError.partitionChanges(key.name) }
     }
     _ = try checked(json, at: key, schema)
-    reader.direct.watch?.note(record: key.name, schema) { json }
+    reader.direct.tracker?.note(record: key.name, schema) { json }
   }
 
-  /// See ``RecordCollection/update(_:_:)``. Here `change` runs once.
+  /// Changes the record with this id and returns it, or returns nil if there is none. This method calls `change` at
+  /// most once. See ``RecordCollection/update(_:_:)``.
   @discardableResult
   public borrowing func update<Value: Record>(_ type: Value.Type, id: Value.ID, _ change: (inout Value) throws -> Void)
     throws -> Value?
@@ -274,18 +287,20 @@ extension Writer {
   /// Stores a changed record. Unlike `upsert`, it keeps the lifetime and the fields that this type does not know, and
   /// never adds a record.
   ///
-  /// - Throws: ``TernError/Code/notFound`` if no record has its id; as ``RecordCollection/update(_:_:)``.
+  /// - Throws: ``TernError/Code/notFound`` if no record has its id; the errors of ``RecordCollection/update(_:_:)``.
   public borrowing func update<Value: Record>(_ record: Value) throws {
     guard try update(Value.self, id: record.id, { $0 = record }) == nil else { return }
     throw TernError(
       .notFound, "'\(try RecordSchema<Value>.shared.key(record.id).name)' cannot be updated, because it does not exist")
   }
 
-  /// Removes the record with this one's id, and returns whether there was one. See ``RecordCollection/delete(_:)``.
+  /// Removes the stored record that has the id of `record`, and returns whether there was one. See
+  /// ``RecordCollection/delete(_:)``.
   @discardableResult @_disfavoredOverload
   public borrowing func delete<Value: Record>(_ record: Value) throws -> Bool { try delete(Value.self, id: record.id) }
 
-  /// See ``RecordCollection/delete(_:)``.
+  /// Removes the record with this id, or whatever else its key holds, and returns whether the key existed. See
+  /// ``RecordCollection/delete(_:)``.
   @discardableResult
   public borrowing func delete<Value: Record>(_ type: Value.Type, id: Value.ID) throws -> Bool {
     let schema: RecordSchema<Value> = try reader.schema()
@@ -297,7 +312,7 @@ extension Writer {
     return true
   }
 
-  /// See ``RecordSelection/delete(fileID:line:)``.
+  /// Removes the records that match `query`, and returns their number. See ``RecordSelection/delete(fileID:line:)``.
   @discardableResult
   public borrowing func delete<Value>(_ query: RecordQuery<Value>) throws -> Int {
     let schema: RecordSchema<Value> = try reader.schema()
@@ -307,8 +322,9 @@ extension Writer {
     return records.count
   }
 
-  /// See ``RecordSelection/update(fileID:line:_:)``. If it throws and the closure goes on, the earlier records stay
-  /// changed.
+  /// Changes the records that match `query`, and returns their number. If the call throws and the transaction's closure
+  /// catches the error, the records that were already changed stay changed. See
+  /// ``RecordSelection/update(fileID:line:_:)``.
   @discardableResult
   public borrowing func update<Value>(_ query: RecordQuery<Value>, _ change: (inout Value) throws -> Void) throws -> Int
   {
@@ -317,7 +333,8 @@ extension Writer {
     return records.count
   }
 
-  /// See ``RecordCollection/expire(_:in:)``.
+  /// Lets the record with this id expire after `lifetime`, or never if `lifetime` is nil. Returns whether the record
+  /// was changed. See ``RecordCollection/expire(_:in:)``.
   @discardableResult
   public borrowing func expire<Value: Record>(_ type: Value.Type, id: Value.ID, in lifetime: Duration?) throws -> Bool {
     let schema: RecordSchema<Value> = try reader.schema()
@@ -343,10 +360,10 @@ extension Writer {
 
   /// As `exists`, but a follower's transaction does not depend on the key's value.
   private borrowing func isPresent(_ key: Bytes) -> Bool {
-    guard let watch: KeyTracker = reader.direct.watch, watch.ids != nil, database.peek(key) != nil else {
+    guard let tracker: KeyTracker = reader.direct.tracker, tracker.ids != nil, database.peek(key) != nil else {
       return exists(key)
     }
-    watch.references.append(key)
+    tracker.references.append(key)
     return true
   }
 

@@ -4,7 +4,8 @@ internal import TernEngine
 // also works in a stripped program, and for a subscript.
 
 extension RecordIndex {
-  /// Names the fields of this index as its key paths spell them: `index(\.owner, \.slug).named("owner", "slug")`.
+  /// Returns a copy of this index whose fields have these names, spelled as in its key paths:
+  /// `index(\.owner, \.slug).named("owner", "slug")`.
   ///
   /// Stored properties need no names. Tern looks up a computed or wrapped property in the program's symbols, and logs a
   /// warning if it finds none, as in a stripped program or for a subscript. With a name, such a field keeps its cursors

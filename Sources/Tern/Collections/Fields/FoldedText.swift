@@ -17,7 +17,7 @@ public struct FoldedText: Indexable, Hashable, Comparable, ExpressibleByStringLi
   /// The text in lower case, and without accents.
   public let description: String
 
-  /// Folds the text.
+  /// Creates the folded form of `text`, without case and accents.
   public init(_ text: String) {
     // By way of upper case, "ß" becomes "ss".
     let plain: String = String(
@@ -26,15 +26,15 @@ public struct FoldedText: Indexable, Hashable, Comparable, ExpressibleByStringLi
       String.UnicodeScalarView(plain.unicodeScalars.map { $0.isASCII ? $0 : Self.unstroked[$0] ?? $0 }))
   }
 
-  /// Folds the text.
+  /// Creates the folded form of a string literal, without case and accents.
   public init(stringLiteral text: String) { self.init(text) }
 
   init(alreadyFolded text: String) { description = text }
 
-  /// The folded text.
+  /// Encodes the folded text, so an index ignores case and accents.
   public func encode(forIndex encoder: inout IndexEncoder) { encoder.append(description) }
 
-  /// As an index orders them.
+  /// Whether the folded text of `a` sorts before that of `b`. An index uses the same order.
   public static func < (a: FoldedText, b: FoldedText) -> Bool { a.description < b.description }
 }
 

@@ -8,11 +8,11 @@ internal import TernIndex
 
 /// The type of a field that can be in an index: an ``Indexable`` type, or an array or a set of one.
 public protocol IndexField: Sendable {
-  /// Whether a value has any number of index entries.
+  /// Whether a value has one index entry for each of its elements, as an array or a set has, instead of exactly one.
   @_documentation(visibility: internal)
   static var hasIndexElements: Bool { get }
 
-  /// Appends and ends one value for each entry.
+  /// Appends one complete value to `encoder` for each index entry of this field.
   @_documentation(visibility: internal)
   func encodeIndexElements(to encoder: inout IndexEncoder)
 }
@@ -20,17 +20,17 @@ public protocol IndexField: Sendable {
 /// A type that queries can compare and sort: integers, floating-point numbers, `Decimal`, `Bool`, `String`, `Date`,
 /// `UUID`, `URL`, ``Bytes``, and optionals of these. Values compare as in Swift, and nil sorts first.
 ///
-/// An enum with a raw value only names the protocol, `enum State: String, Codable, Indexable`, and sorts by that value.
-/// If it is `Comparable` and `CaseIterable`, it sorts by its `<`. Without `CaseIterable`, a query that depends on its
-/// order throws ``TernError/Code/invalidQuery`` once two values have shown that `<` differs from the order of the raw
-/// values.
+/// An enum with a raw value only needs to declare the conformance, as in `enum State: String, Codable, Indexable`, and
+/// sorts by its raw value. If it is `Comparable` and `CaseIterable`, it sorts by its `<`. Without `CaseIterable`, a
+/// query that depends on its order throws ``TernError/Code/invalidQuery`` once two values have shown that `<` differs
+/// from the order of the raw values.
 public protocol Indexable: IndexField {
   /// Appends the parts that values are compared by, the most significant first. All values of a type must append the
   /// same types.
   func encode(forIndex encoder: inout IndexEncoder)
 }
 
-/// Takes the parts of an ``Indexable`` value.
+/// Collects the parts by which an ``Indexable`` value is compared and sorted in an index.
 public struct IndexEncoder {
   var values: FieldValues = FieldValues()
   /// The first value is optional, so that it may be nil.
@@ -42,16 +42,16 @@ public struct IndexEncoder {
 
   static var forID: IndexEncoder { IndexEncoder(values: FieldValues(capacity: 1), isID: true) }
 
-  /// Appends a part.
+  /// Appends one part of the value. Parts that were appended earlier are more significant.
   public mutating func append(_ part: some Indexable) { part.encode(forIndex: &self) }
 }
 
 extension Indexable {
-  /// False.
+  /// Always false, because a single value has exactly one index entry.
   @_documentation(visibility: internal)
   public static var hasIndexElements: Bool { false }
 
-  /// The value itself.
+  /// Appends this value as the only index entry of its field.
   @_documentation(visibility: internal)
   public func encodeIndexElements(to encoder: inout IndexEncoder) {
     encode(forIndex: &encoder)
@@ -66,25 +66,25 @@ extension IndexField where Self: Sequence, Element: Indexable {
 }
 
 extension Array: IndexField where Element: Indexable {
-  /// True.
+  /// Always true, because an array has one index entry for each element.
   @_documentation(visibility: internal)
   public static var hasIndexElements: Bool { true }
-  /// Each element.
+  /// Appends one index entry for each element.
   @_documentation(visibility: internal)
   public func encodeIndexElements(to encoder: inout IndexEncoder) { encodeEach(to: &encoder) }
 }
 
 extension Set: IndexField where Element: Indexable {
-  /// True.
+  /// Always true, because a set has one index entry for each element.
   @_documentation(visibility: internal)
   public static var hasIndexElements: Bool { true }
-  /// Each element.
+  /// Appends one index entry for each element.
   @_documentation(visibility: internal)
   public func encodeIndexElements(to encoder: inout IndexEncoder) { encodeEach(to: &encoder) }
 }
 
 extension Optional: IndexField, Indexable where Wrapped: Indexable {
-  /// nil sorts before all other values.
+  /// Encodes the optional so that nil sorts before all other values.
   public func encode(forIndex encoder: inout IndexEncoder) {
     if encoder.values.bytes.isEmpty { encoder.beginsWithOptional = true }
     guard let self else { return encoder.values.appendNull() }
@@ -94,12 +94,13 @@ extension Optional: IndexField, Indexable where Wrapped: Indexable {
 }
 
 extension Indexable where Self: RawRepresentable, RawValue: Indexable {
-  /// The raw value.
+  /// Encodes the raw value, so values sort by their raw values.
   public func encode(forIndex encoder: inout IndexEncoder) { rawValue.encode(forIndex: &encoder) }
 }
 
 extension Indexable where Self: RawRepresentable & Comparable, RawValue: Indexable {
-  /// The raw value.
+  /// Encodes the raw value, so values sort by their raw values. If the type's `<` turns out to give another order, a
+  /// query that depends on the order throws ``TernError/Code/invalidQuery``.
   public func encode(forIndex encoder: inout IndexEncoder) {
     RawOrder.note(self)
     rawValue.encode(forIndex: &encoder)
@@ -107,7 +108,8 @@ extension Indexable where Self: RawRepresentable & Comparable, RawValue: Indexab
 }
 
 extension Indexable where Self: RawRepresentable & Comparable & CaseIterable, RawValue: Indexable {
-  /// The place among all cases, and the raw value. An id only has the latter, which is part of its key.
+  /// Encodes the value's position among all cases, followed by its raw value, so values sort by their `<`. A type that
+  /// is a ``RecordID`` encodes only the raw value, which is part of the record's key.
   public func encode(forIndex encoder: inout IndexEncoder) {
     if Self.self is any RecordID.Type { RawOrder.note(self) } else { encoder.append(Self.allCases.count { $0 < self }) }
     rawValue.encode(forIndex: &encoder)
@@ -115,7 +117,7 @@ extension Indexable where Self: RawRepresentable & Comparable & CaseIterable, Ra
 }
 
 extension Indexable where Self: FixedWidthInteger {
-  /// The number.
+  /// Encodes the integer, so values sort numerically.
   public func encode(forIndex encoder: inout IndexEncoder) {
     encoder.values.append(magnitude: UInt64(clamping: magnitude), isNegative: self < 0)
   }
@@ -133,48 +135,48 @@ extension UInt32: Indexable {}
 extension UInt64: Indexable {}
 
 extension Bool: Indexable {
-  /// False sorts first.
+  /// Encodes the value so that false sorts before true.
   public func encode(forIndex encoder: inout IndexEncoder) { encoder.append(self ? 1 : 0) }
 }
 
 extension Double: Indexable {
-  /// The number. A record with NaN in an indexed field is refused.
+  /// Encodes the number, so values sort numerically. A record with NaN in an indexed field is refused.
   public func encode(forIndex encoder: inout IndexEncoder) { encoder.values.append(self) }
 }
 
 extension Float: Indexable {
-  /// As a `Double`.
+  /// Encodes the number as a `Double`, so values sort numerically. A record with NaN in an indexed field is refused.
   public func encode(forIndex encoder: inout IndexEncoder) { encoder.values.append(Double(self)) }
 }
 
 extension Decimal: Indexable {
-  /// The number: its sign, the place of its first digit, and its digits. A record with NaN in an indexed field is
-  /// refused.
+  /// Encodes the number's sign, exponent and digits, so values sort numerically. A record with NaN in an indexed field
+  /// is refused.
   public func encode(forIndex encoder: inout IndexEncoder) {
     guard !isNaN else { return encoder.append(Double.nan) }
     let (zero, sign): (UInt8, Int) = (UInt8(ascii: "0"), isZero ? 0 : self < 0 ? -1 : 1)
     let text: [UInt8] = Array(magnitude.description.utf8)
     let all: [UInt8] = text.filter { $0 != UInt8(ascii: ".") }
     var digits: [UInt8] = Array(all.drop { $0 == zero })
-    let place: Int = (text.firstIndex(of: UInt8(ascii: ".")) ?? text.count) - (all.count - digits.count)
+    let exponent: Int = (text.firstIndex(of: UInt8(ascii: ".")) ?? text.count) - (all.count - digits.count)
     while digits.last == zero { digits.removeLast() }
     // Of two negative numbers that begin alike, the shorter one is greater.
     if sign < 0 { digits = digits.map { zero + (UInt8(ascii: "9") - $0) } + [UInt8(ascii: "9") + 1] }
     encoder.append(sign)
-    encoder.append(sign * place)
+    encoder.append(sign * exponent)
     encoder.append(Bytes(digits))
   }
 }
 
 extension Date: Indexable {
-  /// The moment, as precisely as a record stores it.
+  /// Encodes the date with the precision that a record stores, so earlier dates sort first.
   public func encode(forIndex encoder: inout IndexEncoder) {
     encoder.values.append(seconds: JSONDate.stored(timeIntervalSinceReferenceDate))
   }
 }
 
 extension String: Indexable {
-  /// UTF-8 in normalization form C, which is how Swift compares strings.
+  /// Encodes the text as UTF-8 in Unicode's normalization form C, which is how Swift compares strings.
   public func encode(forIndex encoder: inout IndexEncoder) {
     guard !encoder.isID else { return withKeyspaceBytes { encoder.values.append(text: $0) } }
     withComposedBytes { encoder.values.append(text: $0) }
@@ -192,24 +194,25 @@ extension String: Indexable {
 }
 
 extension Bytes: Indexable {
-  /// The bytes.
+  /// Encodes the bytes unchanged, so values sort byte by byte.
   public func encode(forIndex encoder: inout IndexEncoder) { withKeyspaceBytes { encoder.values.append(text: $0) } }
 }
 
 extension UUID: Indexable {
-  /// Its 16 bytes.
+  /// Encodes the UUID's 16 bytes, so values sort byte by byte.
   public func encode(forIndex encoder: inout IndexEncoder) {
     withUnsafeBytes(of: uuid) { encoder.values.append(fixed: $0) }
   }
 }
 
 extension URL: Indexable {
-  /// Its `absoluteString`, which is what a record stores.
+  /// Encodes the URL's `absoluteString`, which is also what a record stores.
   public func encode(forIndex encoder: inout IndexEncoder) { encoder.append(absoluteString) }
 }
 
 /// The type of a record's id: `Int`, `Int64`, `UUID`, `String` with at most 250 bytes, or a ``PairID``. A wrapper of
-/// one only names the protocol: `struct TicketID: RawRepresentable, Codable, RecordID { var rawValue: Int }`.
+/// such a type only needs to declare the conformance: `struct TicketID: RawRepresentable, Codable, RecordID { var
+/// rawValue: Int }`.
 ///
 /// Strings that are equal in Swift are the same id. A new record's id is stored with composed characters (Unicode's
 /// normalization form C).
@@ -226,26 +229,26 @@ public struct RecordIDFormat: Sendable {
 }
 
 extension RecordID where Self: RawRepresentable, RawValue: RecordID {
-  /// That of the raw value.
+  /// The id is written in a key in the same format as its raw value.
   public static var recordIDFormat: RecordIDFormat { RawValue.recordIDFormat }
 }
 
 extension Int: RecordID {
-  /// Decimal digits.
+  /// The id is written in a key as decimal digits.
   public static var recordIDFormat: RecordIDFormat { RecordIDFormat(format: .integer) }
 }
 
 extension Int64: RecordID {
-  /// Decimal digits.
+  /// The id is written in a key as decimal digits.
   public static var recordIDFormat: RecordIDFormat { RecordIDFormat(format: .integer) }
 }
 
 extension String: RecordID {
-  /// The text.
+  /// The id is written in a key as its text.
   public static var recordIDFormat: RecordIDFormat { RecordIDFormat(format: .text) }
 }
 
 extension UUID: RecordID {
-  /// Its `uuidString`.
+  /// The id is written in a key as its `uuidString`.
   public static var recordIDFormat: RecordIDFormat { RecordIDFormat(format: .uuid) }
 }

@@ -33,8 +33,8 @@ enum Reflection {
     let metadata: UnsafeRawPointer = unsafeBitCast(type as Any.Type, to: UnsafeRawPointer.self)
     guard metadata.load(as: UInt.self) == enumKind, MemoryLayout<Key>.size <= 2 else { return [] }
     let descriptor: UnsafeRawPointer = metadata.load(fromByteOffset: word, as: UnsafeRawPointer.self)
-    func target(of place: UnsafeRawPointer) -> UnsafeRawPointer? {
-      place.load(as: Int32.self) == 0 ? nil : place + Int(place.load(as: Int32.self))
+    func target(of address: UnsafeRawPointer) -> UnsafeRawPointer? {
+      address.load(as: Int32.self) == 0 ? nil : address + Int(address.load(as: Int32.self))
     }
     guard descriptor.load(fromByteOffset: 20, as: UInt32.self) == 0,
       let fields: UnsafeRawPointer = target(of: descriptor + 16)

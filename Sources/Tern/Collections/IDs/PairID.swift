@@ -14,20 +14,21 @@ public struct PairID<First: RecordID, Second: RecordID>: RecordID, CustomStringC
   /// The part after the comma.
   public let second: Second
 
-  /// The id with these parts. Their order matters.
+  /// Creates an id from its two parts. Their order matters.
   public init(_ first: First, _ second: Second) {
     self.first = first
     self.second = second
   }
 
-  /// Text.
+  /// A pair is written in a key as text.
   @_documentation(visibility: internal)
   public static var recordIDFormat: RecordIDFormat { RecordIDFormat(format: .text) }
 
-  /// As in the key: `7,12`. Within a part, `~`, `,`, `{` and `}` are written as `~0`, `~1`, `~2` and `~3`.
+  /// The id as it is written in a key: `7,12`. Within a part, `~`, `,`, `{` and `}` are written as `~0`, `~1`, `~2` and
+  /// `~3`.
   public var description: String { String(decoding: spelling, as: UTF8.self) }
 
-  /// Its ``description``.
+  /// Encodes the pair's ``description``, so pairs sort as that text and not by their parts.
   public func encode(forIndex encoder: inout IndexEncoder) {
     encoder.hasPair = true
     spelling.withUnsafeBytes { encoder.values.append(text: $0) }

@@ -11,7 +11,7 @@ extension RecordSchema {
     layout.ids == .text ? IDSpellings.of(key.name, idStart: layout.prefix.count) : nil
   }
 
-  /// The place of one of an id's spellings.
+  /// The key for one of an id's spellings.
   func key(named name: Bytes) -> Key { Key(id: name.withKeyspaceBytes(layout.id) ?? [], name: name) }
 
   /// Where a closure finds the record, or stores a new one.

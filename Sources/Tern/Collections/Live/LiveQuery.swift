@@ -1,35 +1,38 @@
-/// The result of a query, and again whenever it has changed: ``RecordSelection/observe(limit:)``.
+/// A sequence that delivers the result of a query, and delivers it again whenever it has changed.
+/// ``RecordSelection/observe(limit:)`` creates one.
 ///
 /// ```swift
 /// for try await open in tickets.where(\.state == .open).observe() { render(open.records) }
 /// ```
 ///
-/// It reads this instance's data, and delivers only states that no failover can undo, where writes wait for a quorum.
-/// It goes on through failovers and full syncs, and waits while there is no leader. The sequence ends when the node
-/// stops, and throws `CancellationError` when its task is cancelled. Each iterator begins with a whole result.
+/// The query reads this instance's data. In a cluster whose writes wait for a quorum, it delivers only states that no
+/// failover can undo. It continues through failovers and full syncs, and waits while there is no leader. The sequence
+/// ends when the node stops, and throws `CancellationError` when its task is cancelled. Each iterator begins with a
+/// whole result.
 ///
-/// Nothing is buffered: a consumer that is slow gets the latest result, and the changes since the one that it saw last.
+/// Nothing is buffered: a slow consumer gets the latest result, with the changes since the last result that it saw.
 public struct LiveQuery<Value: Record>: AsyncSequence, Sendable {
   /// A result, and how it differs from the previous one.
   public struct Update: RandomAccessCollection, Sendable {
     /// The whole result, in the query's order.
     public let records: [Value]
-    /// The records that have entered the result. In the first update, these are all.
+    /// The records that have entered the result. In the first update, these are all records of the result.
     public internal(set) var inserted: [Value] = []
     /// The records that were in the result before, and have changed.
     public internal(set) var updated: [Value] = []
-    /// The records that have left the result, as they were in it.
+    /// The records that have left the result, with the values that they had in the previous result.
     public internal(set) var removed: [Value] = []
 
-    /// 0.
+    /// The position of the first record, which is always 0.
     public var startIndex: Int { 0 }
-    /// The number of ``records``.
+    /// The position after the last record, which equals the number of ``records``.
     public var endIndex: Int { records.count }
-    /// One of the ``records``. Traps if the position is out of range, like an array.
+    /// The record at `position`. Traps if the position is out of range, like an array.
     public subscript(position: Int) -> Value { records[position] }
   }
 
-  /// Those of ``RecordSelection/page(_:after:)``, or `CancellationError`.
+  /// The type of the errors that iterating throws: the errors of ``RecordSelection/page(_:after:)``, or
+  /// `CancellationError`.
   public typealias Failure = any Error
 
   let selection: RecordSelection<Value>
@@ -38,18 +41,19 @@ public struct LiveQuery<Value: Record>: AsyncSequence, Sendable {
   /// How fresh the first result is.
   var firstConsistency: ReadConsistency = .local
 
-  /// Begins to observe at its first `next`.
+  /// Creates an iterator. It begins to observe the query at the first call of `next`.
   public func makeAsyncIterator() -> AsyncIterator { AsyncIterator(query: self) }
 
-  /// Delivers one update after the other.
+  /// An iterator that delivers the updates of a live query, beginning with the whole result.
   public struct AsyncIterator: AsyncIteratorProtocol {
     let query: LiveQuery
     var observer: QueryObserver<Value>?
 
-    /// The next update; nil when the node has stopped.
+    /// Waits for the next update and returns it. Returns nil when the node has stopped.
     public mutating func next() async throws -> Update? { try await next(isolation: nil) }
 
-    /// As ``next()``, for a caller on an actor. The query does not run there.
+    /// Waits for the next update on behalf of a caller on `actor`, and returns it. Returns nil when the node has
+    /// stopped. The query does not run on the actor.
     public mutating func next(isolation actor: isolated (any Actor)?) async throws -> Update? {
       if self.observer == nil { try await query.selection.collection.hostIfAny?.catchUp(to: query.firstConsistency) }
       let observer: QueryObserver<Value> =

@@ -126,9 +126,10 @@ extension Decimal: IndexDecodable {
       defer { rest = rest.after(length) }
       return Int(indexValue: rest.first(length))
     }
-    guard let sign: Int = nextInteger(), let place: Int = nextInteger() else { return nil }
+    guard let sign: Int = nextInteger(), let exponent: Int = nextInteger() else { return nil }
     var digits: [UInt8] = sign == 0 ? [UInt8(ascii: "0")] : FieldValues.text(rest)
     if sign < 0 { digits = digits.dropLast().map { UInt8(ascii: "0") &+ UInt8(ascii: "9") &- $0 } }
-    self.init(string: "\(sign < 0 ? "-" : "")\(String(decoding: digits, as: UTF8.self))e\(sign * place - digits.count)")
+    self.init(
+      string: "\(sign < 0 ? "-" : "")\(String(decoding: digits, as: UTF8.self))e\(sign * exponent - digits.count)")
   }
 }

@@ -1,19 +1,19 @@
 internal import TernIndex
 
-/// A part of a query's result by its position, with the size of the whole result.
+/// A page of a query's result that is chosen by its offset, with the size of the whole result.
 ///
-/// Records that come or go between two requests shift the later pages. A ``RecordCursor`` avoids that.
+/// Records that are added or removed between two requests shift the later pages. A ``RecordCursor`` avoids that.
 public struct OffsetPage<Element: Sendable>: RandomAccessCollection, Sendable {
-  /// In the query's order.
+  /// The records on this page, in the query's order.
   public let records: [Element]
   /// The number of all matching records.
   public let total: Int
 
-  /// 0.
+  /// The position of the first record, which is always 0.
   public var startIndex: Int { 0 }
-  /// The number of records on this page.
+  /// The position after the last record, which equals the number of records on this page.
   public var endIndex: Int { records.count }
-  /// One record. Traps if the position is out of range, like an array.
+  /// The record at `position`. Traps if the position is out of range, like an array.
   public subscript(position: Int) -> Element { records[position] }
 }
 
@@ -46,18 +46,19 @@ extension RecordQuery {
 }
 
 extension RecordSelecting {
-  /// Up to `size` records of this instance's data after `offset` others, and their total. O(log n + size) if one range
-  /// of an index has the result in its order.
+  /// Skips `offset` matching records in this instance's data, and returns up to `size` records with the number of all
+  /// matches. O(log n + size) if one range of an index has the result in the query's order.
   ///
-  /// - Throws: ``TernError/Code/invalidQuery`` for a negative number; as ``RecordSelection/page(_:after:)``.
+  /// - Throws: ``TernError/Code/invalidQuery`` if `size` or `offset` is negative; the errors of
+  ///   ``RecordSelection/page(_:after:)``.
   public func page(_ size: Int, offset: Int, fileID: StaticString = #fileID, line: UInt = #line) throws -> OffsetPage<
     Value
   > {
     try aggregate(fileID, line, as: .query) { try $0.page(size, offset: offset) }
   }
 
-  /// A page by offset, as fresh as asked for. A Redis Cluster counts first, and then sends all records up to the page's
-  /// end.
+  /// Skips `offset` matching records, and returns up to `size` records with the number of all matches. The result is as
+  /// fresh as `consistency` requires. A Redis Cluster counts first, and then sends all records up to the page's end.
   @_disfavoredOverload
   public func page(_ size: Int, offset: Int, _ consistency: ReadConsistency) async throws -> OffsetPage<Value> {
     try await page(size, offset: offset, consistency, fileID: #fileID)
@@ -72,7 +73,8 @@ extension RecordSelecting {
     try await aggregate(consistency, fileID, line, as: .query) { try $0.page(size, offset: offset) }
   }
 
-  /// A page by offset of this instance's data with related records, all at one moment.
+  /// Skips `offset` matching records in this instance's data, and returns up to `size` records, each with its related
+  /// records. All are read at one moment.
   public func page<Related>(
     _ size: Int, offset: Int, including relation: RecordRelation<Value, Related>, fileID: StaticString = #fileID,
     line: UInt = #line
@@ -85,7 +87,8 @@ extension RecordSelecting {
     }
   }
 
-  /// A page by offset with related records, as fresh as asked for. On a Redis Cluster, they are read after the page.
+  /// Skips `offset` matching records, and returns up to `size` records, each with its related records. The result is as
+  /// fresh as `consistency` requires. On a Redis Cluster, the related records are read after the page.
   @_disfavoredOverload
   public func page<Related>(
     _ size: Int, offset: Int, including relation: RecordRelation<Value, Related>, _ consistency: ReadConsistency
@@ -116,12 +119,13 @@ extension OffsetPage {
 }
 
 extension Reader {
-  /// Up to `size` records after `offset` others, and their total: see ``RecordSelecting/page(_:offset:fileID:line:)``.
+  /// Skips `offset` records that match `query`, and returns up to `size` records with the number of all matches. See
+  /// ``RecordSelecting/page(_:offset:fileID:line:)``.
   public borrowing func page<Value>(_ query: RecordQuery<Value>, size: Int, offset: Int) throws -> OffsetPage<Value> {
     try aggregate(try query.page(size, offset: offset))
   }
 
-  /// A page by offset with related records.
+  /// Skips `offset` records that match `query`, and returns up to `size` records, each with its related records.
   public borrowing func page<Value, Related>(
     _ query: RecordQuery<Value>, size: Int, offset: Int, including relation: RecordRelation<Value, Related>
   ) throws -> OffsetPage<(record: Value, related: Related)> {
@@ -131,12 +135,14 @@ extension Reader {
 }
 
 extension Writer {
-  /// See ``Reader/page(_:size:offset:)``.
+  /// Skips `offset` records that match `query`, and returns up to `size` records with the number of all matches. See
+  /// ``Reader/page(_:size:offset:)``.
   public borrowing func page<Value>(_ query: RecordQuery<Value>, size: Int, offset: Int) throws -> OffsetPage<Value> {
     try reader.page(query, size: size, offset: offset)
   }
 
-  /// See ``Reader/page(_:size:offset:including:)``.
+  /// Skips `offset` records that match `query`, and returns up to `size` records, each with its related records. See
+  /// ``Reader/page(_:size:offset:including:)``.
   public borrowing func page<Value, Related>(
     _ query: RecordQuery<Value>, size: Int, offset: Int, including relation: RecordRelation<Value, Related>
   ) throws -> OffsetPage<(record: Value, related: Related)> {

@@ -1,7 +1,6 @@
 internal import TernIndex
 
-/// What the records of a query have in common: `\.owner == "ada" && \.opened > yesterday || .contains(\.tags,
-/// "urgent")`.
+/// Selects the records of a query: `\.owner == "ada" && \.opened > yesterday || .contains(\.tags, "urgent")`.
 ///
 /// The result is the same with and without an index. See ``Indexable`` for how values compare. `<`, `<=`, `>` and `>=`
 /// never hold for a field that is nil.
@@ -12,42 +11,43 @@ public struct RecordCondition<Value: Record>: @unchecked Sendable {
   /// The fields whose order matters. Key paths are immutable.
   var compared: [AnyKeyPath] = []
 
-  /// Holds for every record.
+  /// A condition that matches every record.
   public static var all: RecordCondition { RecordCondition(node: .all([])) }
 
-  /// Any test. No index can serve it, so combine it with a condition that has one. It may run under the node's lock.
+  /// Matches the records for which `test` returns true. No index can serve this condition, so combine it with a
+  /// condition that has an index. `test` may run under the node's lock.
   public static func satisfies(_ test: @escaping @Sendable (Value) -> Bool) -> RecordCondition {
     RecordCondition(node: .test(name: "a closure") { test($0.assumingMemoryBound(to: Value.self).pointee) })
   }
 
-  /// The field equals one of the values.
+  /// Matches the records whose field equals one of the values.
   public static func oneOf<Field: Indexable>(_ field: KeyPath<Value, Field>, _ values: some Sequence<Field>)
     -> RecordCondition
   {
     RecordCondition(field, anyOf: values)
   }
 
-  /// The field is in the range.
+  /// Matches the records whose field is in the range, which excludes its upper bound.
   public static func within<Field: Indexable>(_ field: KeyPath<Value, Field>, _ range: Range<Field>) -> RecordCondition
   {
     field >= range.lowerBound && field < range.upperBound
   }
 
-  /// The field is in the range, which includes its upper bound.
+  /// Matches the records whose field is in the range, which includes its upper bound.
   public static func within<Field: Indexable>(_ field: KeyPath<Value, Field>, _ range: ClosedRange<Field>)
     -> RecordCondition
   {
     field >= range.lowerBound && field <= range.upperBound
   }
 
-  /// The array or the set has the element.
+  /// Matches the records whose array or set contains the element.
   public static func contains<Elements: IndexField & Sequence>(
     _ field: KeyPath<Value, Elements>, _ element: Elements.Element
   ) -> RecordCondition where Elements.Element: Indexable {
     RecordCondition(field, element) { point, _ in point }
   }
 
-  /// The array or the set has at least one of the elements.
+  /// Matches the records whose array or set contains at least one of the elements.
   public static func containsAny<Elements: IndexField & Sequence>(
     _ field: KeyPath<Value, Elements>, _ elements: some Sequence<Elements.Element>
   ) -> RecordCondition where Elements.Element: Indexable {
@@ -55,34 +55,34 @@ public struct RecordCondition<Value: Record>: @unchecked Sendable {
     RecordCondition(field, anyOf: elements)
   }
 
-  /// The text begins with these Unicode scalars.
+  /// Matches the records whose text begins with the Unicode scalars of `prefix`.
   public static func hasPrefix(_ field: KeyPath<Value, String>, _ prefix: String) -> RecordCondition {
     RecordCondition(RecordField(field), prefix: prefix, isOptional: false)
   }
 
-  /// The text is not nil, and begins with these Unicode scalars.
+  /// Matches the records whose text is not nil, and begins with the Unicode scalars of `prefix`.
   public static func hasPrefix(_ field: KeyPath<Value, String?>, _ prefix: String) -> RecordCondition {
     RecordCondition(RecordField(field), prefix: prefix, isOptional: true)
   }
 
-  /// The text begins with the prefix, whatever their case and accents.
+  /// Matches the records whose text begins with `prefix`, ignoring case and accents.
   public static func hasPrefix(_ field: KeyPath<Value, FoldedText>, _ prefix: String) -> RecordCondition {
     RecordCondition(RecordField(field), prefix: prefix.folded.description, isOptional: false)
   }
 
-  /// Both hold.
+  /// Matches the records that meet both conditions.
   public static func && (a: RecordCondition, b: RecordCondition) -> RecordCondition {
     RecordCondition(
       node: .joining([a.node, b.node], all: true), problem: a.problem ?? b.problem, compared: a.compared + b.compared)
   }
 
-  /// At least one holds.
+  /// Matches the records that meet at least one of the two conditions.
   public static func || (a: RecordCondition, b: RecordCondition) -> RecordCondition {
     RecordCondition(
       node: .joining([a.node, b.node], all: false), problem: a.problem ?? b.problem, compared: a.compared + b.compared)
   }
 
-  /// It does not hold.
+  /// Matches the records that do not meet the condition.
   public static prefix func ! (condition: RecordCondition) -> RecordCondition {
     RecordCondition(node: condition.node.negated, problem: condition.problem, compared: condition.compared)
   }
@@ -130,32 +130,32 @@ extension RecordCondition {
   }
 }
 
-/// The field equals the value.
+/// Matches the records whose field equals the value.
 public func == <Value: Record, Field: Indexable>(field: KeyPath<Value, Field>, value: Field) -> RecordCondition<Value> {
   RecordCondition(field, value) { point, _ in point }
 }
 
-/// The field has another value, which may be nil.
+/// Matches the records whose field does not equal the value. A field that is nil differs from every value except nil.
 public func != <Value: Record, Field: Indexable>(field: KeyPath<Value, Field>, value: Field) -> RecordCondition<Value> {
   !(field == value)
 }
 
-/// The field is less than the value.
+/// Matches the records whose field is less than the value. A field that is nil never matches.
 public func < <Value: Record, Field: Indexable>(field: KeyPath<Value, Field>, value: Field) -> RecordCondition<Value> {
   RecordCondition(comparing: field, value) { ByteRange(lower: $1, upper: $0.lower) }
 }
 
-/// The field is not greater than the value.
+/// Matches the records whose field is less than or equal to the value. A field that is nil never matches.
 public func <= <Value: Record, Field: Indexable>(field: KeyPath<Value, Field>, value: Field) -> RecordCondition<Value> {
   RecordCondition(comparing: field, value) { ByteRange(lower: $1, upper: $0.upper) }
 }
 
-/// The field is greater than the value.
+/// Matches the records whose field is greater than the value. A field that is nil never matches.
 public func > <Value: Record, Field: Indexable>(field: KeyPath<Value, Field>, value: Field) -> RecordCondition<Value> {
   RecordCondition(comparing: field, value) { point, _ in ByteRange(lower: point.upper, upper: ByteRange.all.upper) }
 }
 
-/// The field is not less than the value.
+/// Matches the records whose field is greater than or equal to the value. A field that is nil never matches.
 public func >= <Value: Record, Field: Indexable>(field: KeyPath<Value, Field>, value: Field) -> RecordCondition<Value> {
   RecordCondition(comparing: field, value) {
     ByteRange(lower: $0.lower.precedes($1) ? $1 : $0.lower, upper: ByteRange.all.upper)

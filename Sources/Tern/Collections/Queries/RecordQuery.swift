@@ -1,8 +1,8 @@
-/// The direction of an order.
+/// The direction in which a query sorts by a field.
 public enum RecordOrder: Hashable, Sendable {
-  /// The least value first.
+  /// Sorts the least value first.
   case ascending
-  /// The greatest value first.
+  /// Sorts the greatest value first.
   case descending
 }
 
@@ -13,7 +13,7 @@ public struct RecordQuery<Value: Record>: Sendable {
   var order: [QueryShape.Step] = []
   var skipsUnreadable: Bool = false
 
-  /// The records that also meet this condition.
+  /// Returns a narrower query, for the records that also meet the condition `other`.
   public func `where`(_ other: RecordCondition<Value>) -> RecordQuery {
     RecordQuery(condition: condition && other, order: order, skipsUnreadable: skipsUnreadable)
   }
@@ -25,7 +25,7 @@ public struct RecordQuery<Value: Record>: Sendable {
   }
 
   /// Sorts by a field, after the fields of earlier calls. Records with equal values are sorted by their ids, in the
-  /// last direction. Without an order, records come as the index for the condition has them.
+  /// direction of the last call. Without an order, records come in the order of the index that serves the condition.
   public func order(by field: KeyPath<Value, some Indexable>, _ direction: RecordOrder = .ascending) -> RecordQuery {
     var sorted: RecordQuery = self
     sorted.addOrder(by: field, direction)
@@ -45,45 +45,45 @@ extension Record {
   }
 }
 
-/// A part of a query's result.
+/// A page of a query's result, with the cursor for the next page.
 public struct RecordPage<Value: Record>: RandomAccessCollection, Sendable {
-  /// In the query's order.
+  /// The records on this page, in the query's order.
   public let records: [Value]
-  /// Continues after the last record; nil if there are no more.
+  /// The cursor for the next page, which continues after the last record; nil if there are no more records.
   public let next: RecordCursor?
-  /// The number of the collection's keys that are in no result: those that hold no record, and those that the query was
-  /// told to skip. See ``RecordCollection/problems()``.
+  /// The number of the collection's keys that no result includes: keys that hold no record, and unreadable records that
+  /// the query was told to skip. See ``RecordCollection/problems()``.
   public let unreadableCount: Int
 
-  /// 0.
+  /// The position of the first record, which is always 0.
   public var startIndex: Int { 0 }
-  /// The number of records.
+  /// The position after the last record, which equals the number of records on this page.
   public var endIndex: Int { records.count }
-  /// One record. Traps if the position is out of range, like an array.
+  /// The record at `position`. Traps if the position is out of range, like an array.
   public subscript(position: Int) -> Value { records[position] }
 }
 
-/// The end of a page, as the values of its last record. So the next page neither repeats nor skips a record whose
-/// sorted fields stay the same, whatever else changes. It is valid on every instance, and does not expire. Its
-/// ``description`` can be part of a URL; it is not encrypted. After a deploy has changed the sorted fields, a query
-/// with it throws ``TernError/Code/invalidQuery``.
+/// Marks the end of a page by the values of its last record. The next page therefore neither repeats nor skips a record
+/// whose sorted fields stay the same, whatever else changes. A cursor is valid on every instance, and does not expire.
+/// Its ``description`` can be part of a URL; it is not encrypted. After a deploy has changed the sorted fields, a query
+/// with an older cursor throws ``TernError/Code/invalidQuery``.
 public struct RecordCursor: Hashable, Sendable, Codable, LosslessStringConvertible {
   /// Two bytes that identify the order, the sort key, and a `CursorSeal`.
   let bytes: [UInt8]
 
   init(bytes: [UInt8]) { self.bytes = bytes }
 
-  /// Parses a ``description``; nil if the text is not one.
+  /// Creates a cursor from its ``description``, or returns nil if the text is malformed.
   public init?(_ description: String) {
     let digits: [UInt8] = description.compactMap { $0.isASCII ? $0.hexDigitValue.map(UInt8.init) : nil }
     guard digits.count == description.utf8.count, digits.count % 2 == 0, !digits.isEmpty else { return nil }
     bytes = stride(from: 0, to: digits.count, by: 2).map { digits[$0] << 4 | digits[$0 + 1] }
   }
 
-  /// Hexadecimal digits.
+  /// The cursor as hexadecimal digits, which can be part of a URL.
   public var description: String { bytes.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined() }
 
-  /// Decodes the ``description``. Throws `DecodingError` if it is not valid.
+  /// Decodes a cursor from a string with its ``description``. Throws `DecodingError` if the string is malformed.
   public init(from decoder: any Decoder) throws {
     guard let cursor: RecordCursor = RecordCursor(try decoder.singleValueContainer().decode(String.self)) else {
       throw DecodingError.dataCorrupted(
@@ -92,7 +92,7 @@ public struct RecordCursor: Hashable, Sendable, Codable, LosslessStringConvertib
     self = cursor
   }
 
-  /// Writes the ``description``.
+  /// Encodes the cursor as a string with its ``description``.
   public func encode(to encoder: any Encoder) throws {
     var container: any SingleValueEncodingContainer = encoder.singleValueContainer()
     try container.encode(description)

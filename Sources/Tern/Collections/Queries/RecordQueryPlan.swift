@@ -1,30 +1,32 @@
 internal import TernIndex
 
-/// How a query finds its records: ``RecordSelection/explain(limit:)``.
+/// Describes how a query finds its records. ``RecordSelection/explain(limit:)`` returns one.
 public struct RecordQueryPlan: Hashable, Sendable, CustomStringConvertible {
-  /// The indexes that it reads, as `(owner, opened)`. `(id)` is the one that every collection has.
+  /// The indexes that the query reads, each written as `(owner, opened)`. Every collection has the index `(id)`.
   public let indexes: [String]
-  /// The number of entries in the ranges of these indexes. It reads fewer if it has a limit, and does not sort.
+  /// The number of entries in the index ranges that the query searches. The query reads fewer entries if it has a limit
+  /// and does not sort.
   public let entries: Int
-  /// No index narrows the search, so it may read every record.
+  /// Whether the query may read every record, because no index narrows the search.
   public let scans: Bool
-  /// It decodes records to check a part of the condition.
+  /// Whether the query decodes records to check a part of its condition.
   public let filters: Bool
-  /// No index has its order, so it reads all entries in the ranges, even for one page.
+  /// Whether the query sorts its matches, because no index has its order. It then reads all entries in its ranges, even
+  /// for one page.
   public let sorts: Bool
-  /// The number of ranges. Unless it sorts, it merges them as it goes.
+  /// The number of index ranges that the query reads. Unless the query sorts, it merges the ranges while it reads them.
   public let ranges: Int
-  /// The fields of further conditions, which it checks in the indexes without decoding records.
+  /// The fields of further conditions, which the query checks in the indexes without decoding records.
   public let intersections: [String]
-  /// It decodes every match, because the order or the selection has a field that is in no index.
+  /// Whether the query decodes every match, because it sorts by or selects a field that is in no index.
   public let decodes: Bool
-  /// Other plans that it tries for a page. The first to finish gives the result.
+  /// Other plans that the query tries for a page. The first plan to finish gives the result.
   public internal(set) var alternatives: [RecordQueryPlan] = []
-  /// The plans of its subqueries, which run first.
+  /// The plans of the query's subqueries, which run first.
   public internal(set) var subqueries: [RecordQueryPlan] = []
 
-  /// `searches (state), 120 entries, then intersects with tags and sorts`. Each alternative and subquery has a further
-  /// line.
+  /// The plan as text, such as `searches (state), 120 entries, then intersects with tags and
+  /// sorts`. Each alternative and each subquery adds a line.
   public var description: String {
     let steps: [String?] = [
       intersections.isEmpty ? nil : "intersects with " + intersections.joined(separator: ", "),

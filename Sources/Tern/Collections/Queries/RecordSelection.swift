@@ -2,19 +2,19 @@ internal import TernIndex
 
 /// A query of a ``RecordCollection``. Nothing is read until one of its methods asks for a result.
 ///
-/// A query reads a snapshot, so it delays nobody else. It never gets a partial answer. While the node builds the
+/// A query reads a snapshot, so it delays no other call. It never gets a partial answer. While the node builds the
 /// indexes, a query with a ``ReadConsistency`` waits, and one without may throw ``TernError/Code/loading``.
 public struct RecordSelection<Value: Record>: Sendable {
   let collection: RecordCollection<Value>
-  /// The same for a closure or a snapshot.
+  /// This selection as a ``RecordQuery``, which the `db` of a closure or of a snapshot can run.
   public let query: RecordQuery<Value>
 
-  /// The records that also meet this condition.
+  /// Returns a narrower selection, with the records that also meet `condition`.
   public func `where`(_ condition: RecordCondition<Value>) -> RecordSelection {
     RecordSelection(collection: collection, query: query.where(condition))
   }
 
-  /// See ``RecordQuery/order(by:_:)``.
+  /// Returns this selection sorted by a field, after the fields of earlier calls. See ``RecordQuery/order(by:_:)``.
   @inlinable
   public func order(by field: KeyPath<Value, some Indexable>, _ direction: RecordOrder = .ascending) -> RecordSelection
   {
@@ -29,13 +29,14 @@ public struct RecordSelection<Value: Record>: Sendable {
     RecordSelection(collection: collection, query: other)
   }
 
-  /// See ``RecordQuery/skippingUnreadable()``.
+  /// Returns a selection that leaves out the records that this instance cannot read, instead of throwing an error. See
+  /// ``RecordQuery/skippingUnreadable()``.
   public func skippingUnreadable() -> RecordSelection {
     RecordSelection(collection: collection, query: query.skippingUnreadable())
   }
 
-  /// Up to `size` records of this instance's data. O(log n + size) if an index has the condition's fields, followed by
-  /// the order's.
+  /// Returns up to `size` matching records in this instance's data. O(log n + size) if an index has the condition's
+  /// fields, followed by the sorted fields.
   ///
   /// - Parameter cursor: the ``RecordPage/next`` of the previous page.
   /// - Throws: ``TernError/Code/notConvertible`` or ``TernError/Code/newerVersion`` if this instance cannot read a
@@ -57,9 +58,9 @@ public struct RecordSelection<Value: Record>: Sendable {
     return try collection.run(search, as: .query, fileID, line) { try $0.page(size, after: cursor, in: $1) }
   }
 
-  /// Up to `size` records, as fresh as asked for.
+  /// Returns up to `size` matching records, starting after `cursor`. The result is as fresh as `consistency` requires.
   ///
-  /// - Throws: as ``page(_:after:)``; ``TernError/Code/stale``.
+  /// - Throws: the errors of ``page(_:after:)``; ``TernError/Code/stale``.
   @_disfavoredOverload
   public func page(_ size: Int, after cursor: RecordCursor? = nil, _ consistency: ReadConsistency) async throws
     -> RecordPage<Value>
@@ -74,16 +75,16 @@ public struct RecordSelection<Value: Record>: Sendable {
   ) async throws -> RecordPage<Value> {
     let search: RecordSearch<Value> = try RecordSearch(query, collection.schema)
     if size <= RecordSearch<Value>.lockedBudget, let snapshot: RecordSnapshot = collection.settled(consistency) {
-      let place: CallSiteHandle? = collection.place(.query, fileID, line)
+      let callSite: CallSiteHandle? = collection.place(.query, fileID, line)
       let began: Int = CallSiteHandle.now
       let page: RecordPage<Value>? = try snapshot.search(collection.schema) { view in
         guard let page: RecordPage<Value> = try search.pageInPlace(size, after: cursor, in: view) else { return nil }
-        search.charge(place, in: view)
+        search.charge(callSite, in: view)
         return page
       }
       if let page {
-        place?.add(1, to: .calls)
-        place?.noteRun(nanoseconds: CallSiteHandle.now &- began)
+        callSite?.add(1, to: .calls)
+        callSite?.noteRun(nanoseconds: CallSiteHandle.now &- began)
         return page
       }
     }
@@ -94,7 +95,7 @@ public struct RecordSelection<Value: Record>: Sendable {
 
   /// All matching records of this instance's data.
   ///
-  /// - Throws: as ``page(_:after:)``.
+  /// - Throws: the errors of ``page(_:after:)``.
   @_disfavoredOverload
   public func all() throws -> [Value] { try all(fileID: #fileID) }
 
@@ -103,9 +104,9 @@ public struct RecordSelection<Value: Record>: Sendable {
     try page(.max, fileID: fileID, line: line).records
   }
 
-  /// All matching records, as fresh as asked for.
+  /// Returns all matching records. The result is as fresh as `consistency` requires.
   ///
-  /// - Throws: as ``page(_:after:_:)``.
+  /// - Throws: the errors of ``page(_:after:_:)``.
   @_disfavoredOverload
   public func all(_ consistency: ReadConsistency) async throws -> [Value] {
     try await all(consistency, fileID: #fileID)
@@ -120,7 +121,7 @@ public struct RecordSelection<Value: Record>: Sendable {
 
   /// The first matching record of this instance's data; nil if there is none.
   ///
-  /// - Throws: as ``page(_:after:)``.
+  /// - Throws: the errors of ``page(_:after:)``.
   @_disfavoredOverload
   public func first() throws -> Value? { try first(fileID: #fileID) }
 
@@ -129,9 +130,9 @@ public struct RecordSelection<Value: Record>: Sendable {
     try page(1, fileID: fileID, line: line).first
   }
 
-  /// The first matching record, as fresh as asked for.
+  /// Returns the first matching record, or nil if there is none. The result is as fresh as `consistency` requires.
   ///
-  /// - Throws: as ``page(_:after:_:)``.
+  /// - Throws: the errors of ``page(_:after:_:)``.
   @_disfavoredOverload
   public func first(_ consistency: ReadConsistency) async throws -> Value? {
     try await first(consistency, fileID: #fileID)
@@ -146,7 +147,7 @@ public struct RecordSelection<Value: Record>: Sendable {
 
   /// The number of matching records in this instance's data. O(log n) if one index serves the whole condition.
   ///
-  /// - Throws: as ``page(_:after:)``.
+  /// - Throws: the errors of ``page(_:after:)``.
   @_disfavoredOverload
   public func count() throws -> Int { try count(fileID: #fileID) }
 
@@ -157,9 +158,9 @@ public struct RecordSelection<Value: Record>: Sendable {
     return try collection.run(search, as: .count, fileID, line) { try SearchRun($0, in: $1).count() }
   }
 
-  /// The number of matching records, as fresh as asked for.
+  /// Returns the number of matching records. The result is as fresh as `consistency` requires.
   ///
-  /// - Throws: as ``page(_:after:_:)``.
+  /// - Throws: the errors of ``page(_:after:_:)``.
   @_disfavoredOverload
   public func count(_ consistency: ReadConsistency) async throws -> Int {
     try await count(consistency, fileID: #fileID)
@@ -179,7 +180,7 @@ public struct RecordSelection<Value: Record>: Sendable {
   /// reads them. On a Redis Cluster, each record has its own transaction. For many records, use
   /// ``RecordSelecting/deleteInBatches(migration:progress:fileID:line:)``.
   ///
-  /// - Throws: as ``page(_:after:)`` and
+  /// - Throws: the errors of ``page(_:after:)`` and
   ///   ``KeyspaceTransacting/transaction(database:within:durability:fileID:line:_:)``; ``TernError/Code/reference``.
   @discardableResult
   public nonisolated(nonsending) func delete(fileID: StaticString = #fileID, line: UInt = #line) async throws -> Int {
@@ -191,7 +192,7 @@ public struct RecordSelection<Value: Record>: Sendable {
   /// ``RecordSelecting/updateInBatches(migration:progress:fileID:line:_:)``.
   ///
   /// - Parameter change: may be called several times for a record, so it must have no side effects.
-  /// - Throws: as ``delete(fileID:line:)`` and ``RecordCollection/update(_:_:)``.
+  /// - Throws: the errors of ``delete(fileID:line:)`` and ``RecordCollection/update(_:_:)``.
   @discardableResult
   public nonisolated(nonsending) func update(
     fileID: StaticString = #fileID, line: UInt = #line, _ change: (inout Value) throws -> Void
@@ -201,38 +202,41 @@ public struct RecordSelection<Value: Record>: Sendable {
     try await collection.withStore { try await $0.update(query, at: CallSite(fileID, line), change) }
   }
 
-  /// ``delete(fileID:line:)`` as a function value.
+  /// Removes the matching records in one transaction, and returns their number. This overload of
+  /// ``delete(fileID:line:)`` can be used as a function value.
   @discardableResult @_disfavoredOverload
   public nonisolated(nonsending) func delete() async throws -> Int { try await delete(fileID: #fileID) }
 
-  /// ``update(fileID:line:_:)`` as a function value.
+  /// Changes the matching records in one transaction, and returns their number. This overload of
+  /// ``update(fileID:line:_:)`` can be used as a function value.
   @discardableResult @_disfavoredOverload
   public nonisolated(nonsending) func update(_ change: (inout Value) throws -> Void) async throws -> Int {
     try await update(fileID: #fileID, change)
   }
 
-  /// How the query would find its records now.
+  /// Returns the plan by which the query would find its records now.
   ///
-  /// - Parameter limit: the size of the page; nil: all records.
-  /// - Throws: as ``page(_:after:)``.
+  /// - Parameter limit: the size of the page to plan for, or nil for all records.
+  /// - Throws: the errors of ``page(_:after:)``.
   public func explain(limit: Int? = nil) throws -> RecordQueryPlan {
     let search: RecordSearch<Value> = try RecordSearch(query, collection.schema)
     collection.obstacles?.note("explain()", of: Value.collectionName, advice: "remove the call")
     return try collection.diagnose { try search.explain(limit: limit ?? .max, in: $0) }
   }
 
-  /// How a sum, a count by group or `distinct` would find the values of a field now.
+  /// Returns the plan by which a sum, a count by group or `distinct` would find the values of `field` now.
   ///
-  /// - Throws: as ``page(_:after:)``.
+  /// - Throws: the errors of ``page(_:after:)``.
   public func explain(selecting field: KeyPath<Value, some IndexField>) throws -> RecordQueryPlan {
     let search: RecordSearch<Value> = try RecordSearch(query.unordered, collection.schema)
     collection.obstacles?.note("explain()", of: Value.collectionName, advice: "remove the call")
     return try collection.diagnose { try search.explain(limit: .max, selecting: RecordField(field), in: $0) }
   }
 
-  /// The result, and again whenever it has changed: see ``LiveQuery``.
+  /// Returns a sequence that delivers the query's result, and delivers it again whenever it has changed. See
+  /// ``LiveQuery``.
   ///
-  /// - Parameter limit: only the first so many records; nil: all.
+  /// - Parameter limit: the number of records to observe from the start of the result, or nil for all records.
   @_disfavoredOverload
   public func observe(limit: Int? = nil) -> LiveQuery<Value> { observe(limit: limit, fileID: #fileID) }
 

@@ -1,12 +1,12 @@
 // The overloads for elements are disfavored, since a type such as `Bytes` is both one value and a sequence. Those with
-// a `ReadConsistency` and a place must win against the ones without a place, so a third overload decides for such a
-// type.
+// a `ReadConsistency` and a call site must win against the ones without a call site, so a third overload decides for
+// such a type.
 
 extension RecordSelecting {
-  /// The different values of a field in this instance's data, in ascending order. O(log n) for each if an index has the
-  /// condition's fields, followed by this one.
+  /// Returns the distinct values of a field among the matching records in this instance's data, in ascending order.
+  /// O(log n) for each value if an index has the condition's fields, followed by `field`.
   ///
-  /// - Throws: as ``RecordSelection/page(_:after:)``.
+  /// - Throws: the errors of ``RecordSelection/page(_:after:)``.
   public func distinct<Field: Indexable & Hashable>(
     _ field: KeyPath<Value, Field>, fileID: StaticString = #fileID, line: UInt = #line
   )
@@ -15,7 +15,8 @@ extension RecordSelecting {
     try aggregate(fileID, line) { try $0.distinct(Column(field)) }
   }
 
-  /// The different values of a field, as fresh as asked for.
+  /// Returns the distinct values of a field among the matching records, in ascending order. The result is as fresh as
+  /// `consistency` requires.
   @_disfavoredOverload
   public func distinct<Field: Indexable & Hashable>(_ field: KeyPath<Value, Field>, _ consistency: ReadConsistency)
     async throws -> [Field]
@@ -28,7 +29,8 @@ extension RecordSelecting {
     try await aggregate(consistency, fileID, line) { try $0.distinct(Column(field)) }
   }
 
-  /// The different elements of an array or a set in this instance's data, in ascending order.
+  /// Returns the distinct elements of an array or set field among the matching records in this instance's data, in
+  /// ascending order.
   @_disfavoredOverload
   public func distinct<Elements: IndexField & Sequence>(
     _ field: KeyPath<Value, Elements>, fileID: StaticString = #fileID, line: UInt = #line
@@ -36,7 +38,8 @@ extension RecordSelecting {
     try aggregate(fileID, line) { try $0.distinct(Column(elementsOf: field)) }
   }
 
-  /// The different elements of an array or a set, as fresh as asked for.
+  /// Returns the distinct elements of an array or set field among the matching records, in ascending order. The result
+  /// is as fresh as `consistency` requires.
   @_disfavoredOverload
   public func distinct<Elements: IndexField & Sequence>(
     _ field: KeyPath<Value, Elements>, _ consistency: ReadConsistency
@@ -59,7 +62,8 @@ extension RecordSelecting {
     try await aggregate(consistency, fileID, line) { try $0.distinct(Column(field)) }
   }
 
-  /// For each element of an array or a set, the number of records in this instance's data that have it.
+  /// For each element of an array or set field, returns the number of matching records in this instance's data that
+  /// contain the element.
   @_disfavoredOverload
   public func count<Elements: IndexField & Sequence>(
     by field: KeyPath<Value, Elements>, fileID: StaticString = #fileID, line: UInt = #line
@@ -67,7 +71,8 @@ extension RecordSelecting {
     try aggregate(fileID, line) { try $0.counts(by: Column(elementsOf: field)) }
   }
 
-  /// For each element of an array or a set, the number of records that have it, as fresh as asked for.
+  /// For each element of an array or set field, returns the number of matching records that contain the element. The
+  /// result is as fresh as `consistency` requires.
   @_disfavoredOverload
   public func count<Elements: IndexField & Sequence>(
     by field: KeyPath<Value, Elements>, _ consistency: ReadConsistency
@@ -90,7 +95,8 @@ extension RecordSelecting {
     try await aggregate(consistency, fileID, line) { try $0.counts(by: Column(field)) }
   }
 
-  /// For each element of an array or a set, the sum of a field in the records that have it, in this instance's data.
+  /// For each element of the array or set `group`, returns the sum of `field` over the matching records in this
+  /// instance's data that contain the element.
   @_disfavoredOverload
   public func sum<Field: Summable, Elements: IndexField & Sequence>(
     _ field: KeyPath<Value, Field>, by group: KeyPath<Value, Elements>, fileID: StaticString = #fileID,
@@ -99,7 +105,8 @@ extension RecordSelecting {
     try aggregate(fileID, line) { try $0.sums(field, by: Column(elementsOf: group)) }
   }
 
-  /// For each element of an array or a set, the sum of a field in the records that have it, as fresh as asked for.
+  /// For each element of the array or set `group`, returns the sum of `field` over the matching records that contain
+  /// the element. The result is as fresh as `consistency` requires.
   @_disfavoredOverload
   public func sum<Field: Summable, Elements: IndexField & Sequence>(
     _ field: KeyPath<Value, Field>, by group: KeyPath<Value, Elements>, _ consistency: ReadConsistency
@@ -127,14 +134,14 @@ extension RecordSelecting {
 }
 
 extension RecordAggregating where Self: ~Copyable {
-  /// The different values of a field, in ascending order.
+  /// Returns the distinct values of a field among the records that match `query`, in ascending order.
   public borrowing func distinct<Value, Field: Indexable & Hashable>(
     _ field: KeyPath<Value, Field>, of query: RecordQuery<Value>
   ) throws -> [Field] {
     try aggregate(try query.distinct(Column(field)))
   }
 
-  /// The different elements of an array or a set, in ascending order.
+  /// Returns the distinct elements of an array or set field among the records that match `query`, in ascending order.
   @_disfavoredOverload
   public borrowing func distinct<Value, Elements: IndexField & Sequence>(
     _ field: KeyPath<Value, Elements>, of query: RecordQuery<Value>
@@ -142,7 +149,8 @@ extension RecordAggregating where Self: ~Copyable {
     try aggregate(try query.distinct(Column(elementsOf: field)))
   }
 
-  /// For each element of an array or a set, the number of records that have it.
+  /// For each element of an array or set field, returns the number of records that match `query` and contain the
+  /// element.
   @_disfavoredOverload
   public borrowing func count<Value, Elements: IndexField & Sequence>(
     by field: KeyPath<Value, Elements>, of query: RecordQuery<Value>
@@ -150,7 +158,8 @@ extension RecordAggregating where Self: ~Copyable {
     try aggregate(try query.counts(by: Column(elementsOf: field)))
   }
 
-  /// For each element of an array or a set, the sum of a field in the records that have it.
+  /// For each element of the array or set `group`, returns the sum of `field` over the records that match `query` and
+  /// contain the element.
   @_disfavoredOverload
   public borrowing func sum<Value, Field: Summable, Elements: IndexField & Sequence>(
     _ field: KeyPath<Value, Field>, by group: KeyPath<Value, Elements>, of query: RecordQuery<Value>

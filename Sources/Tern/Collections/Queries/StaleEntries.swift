@@ -61,8 +61,8 @@ extension RecordSearch {
     }
   }
 
-  func verifySamples(of plan: Plan, inTrees trees: [Int], of watched: IndexView) {
-    var view: IndexView = watched
+  func verifySamples(of plan: Plan, inTrees trees: [Int], of trackedView: IndexView) {
+    var view: IndexView = trackedView
     view.reads = nil
     for var source in plan.sources.prefix(Self.sampleCount) where !trees.isEmpty {
       for isDescending in [false, true] {

@@ -1,26 +1,28 @@
 internal import TernIndex
 
-/// The values of one field in the records of a query, for the condition of another. A query's `select` makes one.
+/// The values of one field in the records of a query, for use in the condition of another query. A query's `select`
+/// creates one.
 ///
 /// ```swift
 /// let liked = Like.where(\.user == me).select(\.article)
 /// let query = Article.where(.oneOf(\.id, liked) && .contains(\.tags, "swift")).order(by: \.created, .descending)
 /// ```
 ///
-/// Both queries read the same moment, and an observer follows both. Each run reads all matches of the subquery, unless
-/// the other conditions leave far fewer records.
+/// Both queries read the same moment, and an observer notices changes to both. Each run reads all matches of the
+/// subquery, unless the other conditions leave far fewer records.
 public struct Subquery<Field: Indexable>: Sendable {
   let source: SubquerySource
 }
 
 extension RecordQuery {
-  /// The values of a field, for `oneOf` and `containsAny`. No record is decoded if the field and those of the condition
-  /// are indexed.
+  /// Returns a subquery for the values of a field in the matching records, to pass to `oneOf` or `containsAny`. No
+  /// record is decoded if this field and the condition's fields are indexed.
   public func select<Field: Indexable>(_ field: KeyPath<Value, Field>) -> Subquery<Field> {
     Subquery(source: SubquerySource(unordered, RecordField(field)))
   }
 
-  /// The elements of an array or a set, for `oneOf` and `containsAny`.
+  /// Returns a subquery for the elements of an array or set field in the matching records, to pass to `oneOf` or
+  /// `containsAny`.
   @_disfavoredOverload
   public func select<Elements: IndexField & Sequence>(_ field: KeyPath<Value, Elements>) -> Subquery<Elements.Element>
   where Elements.Element: Indexable {
@@ -29,24 +31,26 @@ extension RecordQuery {
 }
 
 extension RecordSelection {
-  /// The values of a field, for `oneOf` and `containsAny`: see ``Subquery``.
+  /// Returns a subquery for the values of a field in the matching records, to pass to `oneOf` or `containsAny`. See
+  /// ``Subquery``.
   public func select<Field: Indexable>(_ field: KeyPath<Value, Field>) -> Subquery<Field> { query.select(field) }
 
-  /// The elements of an array or a set, for `oneOf` and `containsAny`.
+  /// Returns a subquery for the elements of an array or set field in the matching records, to pass to `oneOf` or
+  /// `containsAny`.
   @_disfavoredOverload
   public func select<Elements: IndexField & Sequence>(_ field: KeyPath<Value, Elements>) -> Subquery<Elements.Element>
   where Elements.Element: Indexable { query.select(field) }
 }
 
 extension RecordCondition {
-  /// The field equals one of a subquery's values. As in Swift, nil equals nil.
+  /// Matches the records whose field equals one of a subquery's values. As in Swift, nil equals nil.
   public static func oneOf<Field: Indexable>(_ field: KeyPath<Value, Field>, _ values: Subquery<Field>)
     -> RecordCondition
   {
     RecordCondition(node: .subquery(RecordField(field), values.source))
   }
 
-  /// The field is not nil, and equals one of a subquery's values.
+  /// Matches the records whose field is not nil, and equals one of a subquery's values.
   @_disfavoredOverload
   public static func oneOf<Field: Indexable>(_ field: KeyPath<Value, Field?>, _ values: Subquery<Field>)
     -> RecordCondition
@@ -54,7 +58,7 @@ extension RecordCondition {
     RecordCondition(node: .subquery(RecordField(field), values.source.converted(by: wrap, back: unwrap)))
   }
 
-  /// The field equals one of a subquery's values that are not nil.
+  /// Matches the records whose field equals one of a subquery's values. The subquery's nil values are ignored.
   @_disfavoredOverload
   public static func oneOf<Field: Indexable>(_ field: KeyPath<Value, Field>, _ values: Subquery<Field?>)
     -> RecordCondition
@@ -62,7 +66,7 @@ extension RecordCondition {
     RecordCondition(node: .subquery(RecordField(field), values.source.converted(by: unwrap, back: wrap)))
   }
 
-  /// The array or the set has at least one of a subquery's values.
+  /// Matches the records whose array or set contains at least one of a subquery's values.
   public static func containsAny<Elements: IndexField & Sequence>(
     _ field: KeyPath<Value, Elements>, _ values: Subquery<Elements.Element>
   )

@@ -9,18 +9,18 @@ internal import TernSharding
   internal import Foundation
 #endif
 
-/// What the removal of a record does to those that refer to it.
+/// What the removal of a record does to the records that refer to it.
 public struct RecordRemovalRule: Hashable, Sendable {
   enum Action { case restrict, cascade, setNull }
 
   let action: Action
 
-  /// The removal fails with ``TernError/Code/reference``.
+  /// Removing a record fails with ``TernError/Code/reference`` while another record refers to it.
   public static let restrict: RecordRemovalRule = RecordRemovalRule(action: .restrict)
-  /// They are removed with it.
+  /// Removing a record also removes the records that refer to it.
   public static let cascade: RecordRemovalRule = RecordRemovalRule(action: .cascade)
-  /// They stay, and their field becomes nil. It must be an optional `var`, or the collection's calls throw
-  /// ``TernError/Code/configuration``.
+  /// Removing a record sets the field to nil in the records that refer to it. The field must be an optional `var`, or
+  /// the collection's calls throw ``TernError/Code/configuration``.
   public static let setNull: RecordRemovalRule = RecordRemovalRule(action: .setNull)
 }
 
@@ -37,7 +37,11 @@ extension Record {
     RecordIndex(Reference(RecordField(field), to: target, rule) { $0[keyPath: field] })
   }
 
-  /// The same for a field that may be nil.
+  /// An index on an optional field that holds nil or the id of another record, which must exist.
+  ///
+  /// The rule holds for writes from Swift, if the writing instance or the leader has declared this type's collection.
+  /// It does not apply to a record that expires. A Redis client's `SET` and `DEL` obey it only with
+  /// `tern-record-rules yes`.
   public static func reference<Target: Record>(
     _ field: KeyPath<Self, Target.ID?>, to target: Target.Type, onDelete rule: RecordRemovalRule = .restrict
   ) -> RecordIndex<Self> {

@@ -1,14 +1,16 @@
 internal import TernEngine
 internal import TernIndex
 
-/// The records that belong to one of another collection: see ``RecordSelecting/page(_:after:including:)``.
+/// Describes the related records, or facts about them, to read for each record of a page. See
+/// ``RecordSelecting/page(_:after:including:)``.
 public struct RecordRelation<Value: Record, Related: Sendable>: @unchecked Sendable {
   /// It only holds key paths and queries.
   let read: (Value, borrowing Reader) throws -> Related
   /// For a store that cannot read all at one moment.
   let fetch: (Value, any KeyspaceLeading) async throws -> Related
 
-  /// The record whose id is in a field: `.one(Project.self, by: \.project)`. It is nil if that record does not exist.
+  /// Relates each record to the record whose id is in `field`: `.one(Project.self, by: \.project)`. The related value
+  /// is nil if that record does not exist.
   public static func one<Target: Record>(_ type: Target.Type, by field: KeyPath<Value, Target.ID>) -> RecordRelation
   where Related == Target? {
     RecordRelation {
@@ -18,7 +20,8 @@ public struct RecordRelation<Value: Record, Related: Sendable>: @unchecked Senda
     }
   }
 
-  /// The same for a field that may be nil.
+  /// Relates each record to the record whose id is in an optional `field`. The related value is nil if the field is
+  /// nil, or if that record does not exist.
   public static func one<Target: Record>(_ type: Target.Type, by field: KeyPath<Value, Target.ID?>) -> RecordRelation
   where Related == Target? {
     RecordRelation { record, db in
@@ -30,9 +33,9 @@ public struct RecordRelation<Value: Record, Related: Sendable>: @unchecked Senda
     }
   }
 
-  /// The first results of a query for each record: `.many { Issue.where(\.project == $0.id) }`.
+  /// Relates each record to the results of a query: `.many { Issue.where(\.project == $0.id) }`.
   ///
-  /// - Parameter limit: for each record; nil: all.
+  /// - Parameter limit: the maximum number of results for each record, or nil for all results.
   public static func many<Target: Record>(
     limit: Int? = nil, _ query: @escaping @Sendable (Value) -> RecordQuery<Target>
   ) -> RecordRelation
@@ -68,7 +71,7 @@ public struct RecordRelation<Value: Record, Related: Sendable>: @unchecked Senda
     }
   }
 
-  /// Two relations at once.
+  /// Combines two relations. The related value is a tuple of their results.
   public static func both<First, Second>(_ first: RecordRelation<Value, First>, _ second: RecordRelation<Value, Second>)
     -> RecordRelation
   where Related == (First, Second) {
@@ -79,7 +82,7 @@ public struct RecordRelation<Value: Record, Related: Sendable>: @unchecked Senda
     }
   }
 
-  /// Three relations at once.
+  /// Combines three relations. The related value is a tuple of their results.
   public static func all<First, Second, Third>(
     _ first: RecordRelation<Value, First>, _ second: RecordRelation<Value, Second>,
     _ third: RecordRelation<Value, Third>
@@ -91,7 +94,7 @@ public struct RecordRelation<Value: Record, Related: Sendable>: @unchecked Senda
     }
   }
 
-  /// Four relations at once.
+  /// Combines four relations. The related value is a tuple of their results.
   public static func all<First, Second, Third, Fourth>(
     _ first: RecordRelation<Value, First>, _ second: RecordRelation<Value, Second>,
     _ third: RecordRelation<Value, Third>,
@@ -105,25 +108,26 @@ public struct RecordRelation<Value: Record, Related: Sendable>: @unchecked Senda
   }
 }
 
-/// A page of records, each with those that belong to it.
+/// A page of records, each with the related value that a ``RecordRelation`` has read for it.
 public struct RelatedPage<Value: Record, Related: Sendable>: RandomAccessCollection, Sendable {
   let page: RecordPage<Value>
   let related: [Related]
 
-  /// Continues after the last record; nil if there are no more.
+  /// The cursor for the next page, which continues after the last record; nil if there are no more records.
   public var next: RecordCursor? { page.next }
-  /// 0.
+  /// The position of the first record, which is always 0.
   public var startIndex: Int { 0 }
-  /// The number of records.
+  /// The position after the last record, which equals the number of records on this page.
   public var endIndex: Int { related.count }
-  /// One record with its related ones. Traps if the position is out of range, like an array.
+  /// The record at `position`, with its related value. Traps if the position is out of range, like an array.
   public subscript(position: Int) -> (record: Value, related: Related) { (page[position], related[position]) }
 }
 
 extension RecordSelecting {
-  /// Up to `size` records of this instance's data with their related ones, all at one moment.
+  /// Returns up to `size` matching records in this instance's data, each with its related records. All are read at one
+  /// moment.
   ///
-  /// - Throws: as ``RecordSelection/page(_:after:)``, for both collections.
+  /// - Throws: the errors of ``RecordSelection/page(_:after:)``, for both collections.
   @_disfavoredOverload
   public func page<Related>(
     _ size: Int, after cursor: RecordCursor? = nil, including relation: RecordRelation<Value, Related>
@@ -145,8 +149,9 @@ extension RecordSelecting {
     }
   }
 
-  /// The same, as fresh as asked for. It waits for indexes that are being built. On a Redis Cluster, the related
-  /// records are read after the page.
+  /// Returns up to `size` matching records, each with its related records. The result is as fresh as `consistency`
+  /// requires. The call waits for indexes that are being built. On a Redis Cluster, the related records are read after
+  /// the page.
   @_disfavoredOverload
   public func page<Related>(
     _ size: Int, after cursor: RecordCursor? = nil, including relation: RecordRelation<Value, Related>,

@@ -1,18 +1,18 @@
 internal import TernEngine
 internal import TernIndex
 
-/// The rest of a collection's queries, within a closure.
+/// Reads of several ids, related records and query plans, within a closure.
 extension Reader {
-  /// The records with these ids in their order, and nil for each that does not exist.
+  /// Returns the records with these ids, in the order of `ids`, with nil for each record that does not exist.
   ///
-  /// - Throws: as ``get(_:id:)``.
+  /// - Throws: the errors of ``get(_:id:)``.
   public borrowing func get<Value: Record>(_ type: Value.Type, ids: [Value.ID]) throws -> [Value?] {
     try records(ids, try schema())
   }
 
-  /// Up to `size` records, each with those that belong to it.
+  /// Returns up to `size` records that match `query`, starting after `cursor`, each with its related records.
   ///
-  /// - Throws: as ``page(_:size:after:)``, for both collections.
+  /// - Throws: the errors of ``page(_:size:after:)``, for both collections.
   public borrowing func page<Value, Related>(
     _ query: RecordQuery<Value>, size: Int, after cursor: RecordCursor? = nil,
     including relation: RecordRelation<Value, Related>
@@ -29,24 +29,26 @@ extension Reader {
     return related
   }
 
-  /// See ``RecordSelection/explain(limit:)``.
+  /// Returns the plan by which `query` would find its records now. See ``RecordSelection/explain(limit:)``.
   ///
-  /// - Throws: as ``page(_:size:after:)``; ``TernError/Code/noIndex`` on a Redis Cluster.
+  /// - Throws: the errors of ``page(_:size:after:)``; ``TernError/Code/noIndex`` on a Redis Cluster.
   public borrowing func explain<Value>(_ query: RecordQuery<Value>, limit: Int? = nil) throws -> RecordQueryPlan {
     let query: RecordSearch<Value> = try RecordSearch(query, try schema())
-    direct.watch?.note(obstacle: "a Redis Cluster cannot explain a query")
-    guard direct.watch?.purpose != .copies else { throw query.schema.noIndexes }
+    direct.tracker?.note(obstacle: "a Redis Cluster cannot explain a query")
+    guard direct.tracker?.purpose != .copies else { throw query.schema.noIndexes }
     return try query.explain(limit: limit ?? .max, in: self)
   }
 }
 
 extension Writer {
-  /// See ``Reader/get(_:ids:)``.
+  /// Returns the records with these ids, in the order of `ids`, with nil for each record that does not exist. See
+  /// ``Reader/get(_:ids:)``.
   public borrowing func get<Value: Record>(_ type: Value.Type, ids: [Value.ID]) throws -> [Value?] {
     try reader.get(type, ids: ids)
   }
 
-  /// See ``Reader/page(_:size:after:including:)``.
+  /// Returns up to `size` records that match `query`, starting after `cursor`, each with its related records. See
+  /// ``Reader/page(_:size:after:including:)``.
   public borrowing func page<Value, Related>(
     _ query: RecordQuery<Value>, size: Int, after cursor: RecordCursor? = nil,
     including relation: RecordRelation<Value, Related>
@@ -54,7 +56,7 @@ extension Writer {
     try reader.page(query, size: size, after: cursor, including: relation)
   }
 
-  /// See ``Reader/explain(_:limit:)``.
+  /// Returns the plan by which `query` would find its records now. See ``Reader/explain(_:limit:)``.
   public borrowing func explain<Value>(_ query: RecordQuery<Value>, limit: Int? = nil) throws -> RecordQueryPlan {
     try reader.explain(query, limit: limit)
   }

@@ -13,18 +13,18 @@
 /// `init(from:)` and its indexed properties must be quick, and must not call the node. Their values must depend on
 /// nothing but the stored record, so not on the clock.
 public protocol Record: Codable, Sendable, _CheckedRecordDeclarations {
-  /// `Int`, `Int64`, `String`, `UUID`, ``PairID``, or a wrapper of one: see ``RecordID``.
+  /// The type of the id: `Int`, `Int64`, `String`, `UUID`, ``PairID``, or a wrapper of one of these. See ``RecordID``.
   associatedtype ID: RecordID
 
-  /// Names the record's key. It cannot change.
+  /// The record's id, which forms the end of its key. An update cannot change it.
   var id: ID { get }
 
   /// The indexes, made with ``index(_:)``, ``unique(_:)``, ``partition(_:_:)`` and `reference(_:to:onDelete:)`; at
   /// most 64. None by default.
   static var indexes: [RecordIndex<Self>] { get }
 
-  /// The keys begin with this name and a colon. By default it is the type's name in lower case, so set it before you
-  /// rename the type. A node refuses a second type with the same default name.
+  /// The name of the collection. The records' keys begin with this name and a colon. By default it is the type's name
+  /// in lower case, so set it before you rename the type. A node refuses a second type with the same default name.
   static var collectionName: String { get }
 
   /// Whether `maxmemory-policy` may remove records, as from a cache. False by default.
@@ -32,13 +32,14 @@ public protocol Record: Codable, Sendable, _CheckedRecordDeclarations {
 }
 
 extension Record {
-  /// `ticket` for the type `Ticket`.
+  /// The default name of the collection, which is the type's name in lower case: `ticket` for the type `Ticket`.
   public static var collectionName: String { DefaultNameProbe.name(of: Self.self).lowercased() }
 
-  /// None, unless the type declares a single index or an optional list.
+  /// The default list of indexes. It is empty, unless the type declares `indexes` as a single index or an optional
+  /// list.
   public static var indexes: [RecordIndex<Self>] { otherwiseDeclaredIndexes ?? [] }
 
-  /// False.
+  /// False by default, so `maxmemory-policy` does not remove the records.
   public static var isEvictable: Bool { false }
 
   /// An index on one or several fields. It serves conditions on its first fields, and an order by the remaining ones.
@@ -49,8 +50,9 @@ extension Record {
     return RecordIndex(fields: all, isUnique: false)
   }
 
-  /// As ``index(_:)``, and a write from Swift fails with ``TernError/Code/duplicate`` if another record has the same
-  /// values. Records with nil in one of the fields never conflict.
+  /// A unique index on one or several fields. It serves queries as ``index(_:)`` does, and a write from Swift fails
+  /// with ``TernError/Code/duplicate`` if another record has the same values. Records with nil in one of the fields
+  /// never conflict.
   public static func unique<each Field: IndexField>(_ fields: repeat KeyPath<Self, each Field>) -> RecordIndex<Self> {
     RecordIndex(fields: index(repeat each fields).fields, isUnique: true)
   }

@@ -4,15 +4,15 @@ internal import TernIndex
 /// The records of a query in its order, as they were when the loop asked for the first one. See
 /// <doc:Recipes#Export-records>.
 ///
-/// Each loop reads its own snapshot in small pages, so it delays nobody, and later writes, expiry and failovers do not
-/// affect it. Until the loop ends, the node keeps the old version of everything that is overwritten. Unless an index
-/// has the query's condition and order, the loop may also hold the ids and sorted values of all matches.
+/// Each loop reads its own snapshot in small pages, so it delays no other call, and later writes, expiry and failovers
+/// do not affect it. Until the loop ends, the node keeps the old version of everything that is overwritten. Unless an
+/// index has the query's condition and order, the loop may also hold the ids and sorted values of all matches.
 public struct RecordStream<Value: Record>: AsyncSequence, Sendable {
   fileprivate let selection: RecordSelection<Value>
   fileprivate let consistency: ReadConsistency
   fileprivate let site: CallSite
 
-  /// Reads nothing yet.
+  /// Creates an iterator. It takes its snapshot at the first call of `next`.
   public func makeAsyncIterator() -> AsyncIterator { AsyncIterator(state: .unopened(self)) }
 
   fileprivate enum State: Sendable {
@@ -21,15 +21,15 @@ public struct RecordStream<Value: Record>: AsyncSequence, Sendable {
     case ended
   }
 
-  /// Holds the snapshot until its last record or an error.
+  /// An iterator over the records of one snapshot. It releases the snapshot when the records end or an error is thrown.
   public struct AsyncIterator: AsyncIteratorProtocol, Sendable {
     fileprivate var state: State
     fileprivate var page: ArraySlice<Value> = []
 
     /// The next record; nil after the last one.
     ///
-    /// - Throws: as ``RecordSelection/page(_:after:_:)``; ``TernError/Code/severalSlots`` on a Redis Cluster;
-    ///   `CancellationError`, so that a cancelled export does not look complete.
+    /// - Throws: the errors of ``RecordSelection/page(_:after:_:)``; ``TernError/Code/severalSlots`` on a Redis
+    ///   Cluster; `CancellationError`, so that a cancelled export does not look complete.
     public mutating func next() async throws -> Value? {
       while page.isEmpty {
         switch exchange(&state, with: .ended) {
@@ -55,8 +55,8 @@ public struct RecordStream<Value: Record>: AsyncSequence, Sendable {
       let meter: CallMeter? = selection.collection.meter(.stream, site.file, site.line)
       defer { meter?.end() }
       var pager: SnapshotPager<Value> = try meter.run { try SnapshotPager(search, snapshot) }
-      if let meter, let places: CallSiteTable = selection.collection.places {
-        pager.payer = (meter.place, places.profile)
+      if let meter, let callSites: CallSiteTable = selection.collection.callSites {
+        pager.payer = (meter.place, callSites.profile)
       }
       return pager
     }
@@ -65,7 +65,7 @@ public struct RecordStream<Value: Record>: AsyncSequence, Sendable {
   private func snapshot(for search: RecordSearch<Value>) async throws -> (resolved: RecordSearch<Value>, RecordSnapshot)
   {
     try await selection.collection.host.query(consistency) { db in
-      db.direct.watch?.note(obstacle: TernError.noCommonMoment.message)
+      db.direct.tracker?.note(obstacle: TernError.noCommonMoment.message)
       try selection.collection.schema.indexes(in: db).complete().noteAllDocuments()
       return (try search.resolved(in: db), try Node.result(db.trace?.snapshot))
     }
@@ -73,7 +73,8 @@ public struct RecordStream<Value: Record>: AsyncSequence, Sendable {
 }
 
 extension RecordSelecting {
-  /// The matching records of one moment, as fresh as asked for, without holding them all in memory.
+  /// Returns a sequence of the records that match at one moment, without holding them all in memory. The result is as
+  /// fresh as `consistency` requires.
   @_disfavoredOverload
   public func stream(_ consistency: ReadConsistency) -> RecordStream<Value> { stream(consistency, fileID: #fileID) }
 
@@ -86,7 +87,7 @@ extension RecordSelecting {
 }
 
 extension RecordSelection: AsyncSequence {
-  /// The matching records of this instance's data at one moment: see ``RecordStream``.
+  /// Creates an iterator over the records that match at one moment in this instance's data. See ``RecordStream``.
   public func makeAsyncIterator() -> RecordStream<Value>.AsyncIterator { stream(.local).makeAsyncIterator() }
 }
 

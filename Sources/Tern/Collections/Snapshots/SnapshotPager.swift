@@ -11,7 +11,7 @@ struct SnapshotPager<Value: Record>: Sendable {
 
   private static var pageRecordsMax: Int { 256 }
   private static var pageBytes: Int { 1 << 18 }
-  /// Each page finds its place in every source again.
+  /// Each page finds its position in every source again.
   private static var mergedSourcesMax: Int { 64 }
 
   private let search: RecordSearch<Value>
@@ -20,7 +20,7 @@ struct SnapshotPager<Value: Record>: Sendable {
   /// Follows the size of the records.
   private var pageRecords: Int = 16
   /// Is charged for the pages. A loop may outlive its node, so it keeps the profile.
-  var payer: (place: CallSiteHandle, profile: CallProfile)?
+  var payer: (callSite: CallSiteHandle, profile: CallProfile)?
 
   init(_ search: RecordSearch<Value>, _ snapshot: RecordSnapshot) throws {
     self.search = search
@@ -72,9 +72,9 @@ struct SnapshotPager<Value: Record>: Sendable {
   }
 
   private func charge(since began: Int) {
-    guard let place: CallSiteHandle = payer?.place else { return }
-    _ = try? snapshot.search(search.schema) { search.charge(place, in: $0) }
-    place.noteRun(nanoseconds: CallSiteHandle.now &- began)
+    guard let callSite: CallSiteHandle = payer?.callSite else { return }
+    _ = try? snapshot.search(search.schema) { search.charge(callSite, in: $0) }
+    callSite.noteRun(nanoseconds: CallSiteHandle.now &- began)
   }
 
   private func nextRows(in view: IndexView) throws -> [RecordRow]? {

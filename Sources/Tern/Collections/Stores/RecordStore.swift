@@ -1,6 +1,6 @@
 internal import TernEngine
 
-/// The awaited calls of a collection, for one place where its records can be: `NodeRecordStore` or
+/// The awaited calls of a collection, for one location of its records: `NodeRecordStore` or
 /// `ClusterRecordStore`.
 ///
 /// A mirror's switch can move the records at any time, so a store only lasts for one call.
@@ -54,8 +54,8 @@ protocol RecordStore<Value> {
 }
 
 extension RecordCollection {
-  /// The one place that chooses a store. After a switch or a return during the call, `body` runs again with the other
-  /// one.
+  /// The only function that chooses a store. After a switch or a return during the call, `body` runs again with the
+  /// other one.
   ///
   /// - Parameter meter: ends with the call
   nonisolated(nonsending) func withStore<Result>(

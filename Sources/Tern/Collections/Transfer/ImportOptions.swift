@@ -8,17 +8,17 @@
 /// try await users.importJSONLines(fromFile: path, options: options)
 /// ```
 public struct ImportOptions: Sendable {
-  /// What happens to a line whose record exists.
+  /// What an import does with a line whose record already exists.
   public struct Existing: Hashable, Sendable {
     let rule: ExistingRecordRule
 
-    /// The import throws.
+    /// The import throws if a line's record already exists.
     public static let refuse: Existing = Existing(rule: .refuse)
-    /// The record stays as it is.
+    /// The import skips the line, and leaves the existing record unchanged.
     public static let skip: Existing = Existing(rule: .skip)
-    /// The line becomes the record. Fields that the line lacks are reset.
+    /// The line replaces the existing record. Fields that the line lacks are reset.
     public static let replace: Existing = Existing(rule: .replace)
-    /// The fields of the line change. The record keeps its other fields and its lifetime.
+    /// The line's fields are written to the existing record, which keeps its other fields and its lifetime.
     public static let update: Existing = Existing(rule: .update)
   }
 
@@ -26,9 +26,9 @@ public struct ImportOptions: Sendable {
   public struct DateForm: Hashable, Sendable {
     let form: DateSpelling.Form
 
-    /// `01/02/26` is 1 February.
+    /// The day comes before the month, so `01/02/26` is 1 February.
     public static let dayFirst: DateForm = DateForm(form: .dmy)
-    /// `01/02/26` is 2 January.
+    /// The month comes before the day, so `01/02/26` is 2 January.
     public static let monthFirst: DateForm = DateForm(form: .mdy)
     /// A number counts the seconds since 1970.
     public static let unixSeconds: DateForm = DateForm(form: .unix)
@@ -40,30 +40,32 @@ public struct ImportOptions: Sendable {
   public struct DecimalMark: Hashable, Sendable {
     let character: Character
 
-    /// `"1,234"` is 1234.
+    /// The decimal mark is a point, so `"1,234"` is 1234.
     public static let point: DecimalMark = DecimalMark(character: ".")
-    /// `"1,234"` is 1.234.
+    /// The decimal mark is a comma, so `"1,234"` is 1.234.
     public static let comma: DecimalMark = DecimalMark(character: ",")
   }
 
-  /// What happens to a line whose record exists. By default, the import throws.
+  /// What the import does with a line whose record already exists. By default, the import throws.
   public var existing: Existing = .refuse
-  /// The name of a field with a unique index, by which a line finds its existing record. By default, the id does that.
+  /// The name of a field with a unique index, by which a line is matched to an existing record. By default, lines are
+  /// matched by id.
   public var matchedField: String?
-  /// For each name in the lines that differs from its field's, the name of that field.
+  /// Maps a name in the imported lines to the name of the record's field, where the two differ.
   public var renamedColumns: [String: String] = [:]
-  /// The names in the lines whose values are dropped.
+  /// The names in the imported lines whose values are dropped.
   public var ignoredColumns: Set<String> = []
   /// The meaning of ambiguous dates. By default, they make the import throw.
   public var dates: DateForm?
-  /// The earliest year that two digits can mean, from 1000 to 9900. By default it is 1969, and the import warns.
+  /// The earliest year that a two-digit year can mean, from 1000 to 9900. By default it is 1969, and the import warns
+  /// about two-digit years.
   public var yearsFrom: Int?
-  /// The zone of times that name none, such as `Europe/Berlin` or `+01:00`. By default, it is UTC.
+  /// The time zone for times that do not name their own, such as `Europe/Berlin` or `+01:00`. The default is UTC.
   public var timeZone: String?
   /// The decimal mark of numbers that are written as text. By default, an ambiguous number makes the import throw.
   public var decimalMark: DecimalMark?
-  /// Is called at the end with each warning, which names the lines of values that were dropped, emptied or rounded. By
-  /// default, warnings go to the node's log.
+  /// A closure that is called at the end of the import, once for each warning. A warning names the lines with values
+  /// that were dropped, emptied or rounded. By default, warnings go to the node's log.
   public var onWarning: (@Sendable (String) -> Void)?
 
   /// Creates the default options.

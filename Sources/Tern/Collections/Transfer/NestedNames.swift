@@ -15,7 +15,9 @@ final class NestedNames {
     DeepStack.run { write(index, of: document, as: CellKind(type), to: &json, unwrap: unwrap) }
   }
 
-  private func write(_ index: Int, of document: JSONDocument, as kind: CellKind, to json: inout [UInt8], unwrap: Unwrap) {
+  private func write(
+    _ index: Int, of document: JSONDocument, as kind: CellKind, to json: inout [UInt8], unwrap: Unwrap
+  ) {
     switch (document.tokens[index].kind, kind) {
     case (.object, .other(let type?)):
       writeObject(index, of: document, columns: columns(of: type), to: &json, unwrap: unwrap)

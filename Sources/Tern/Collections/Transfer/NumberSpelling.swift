@@ -74,7 +74,7 @@ struct NumberSpelling {
   }
 }
 
-/// A number with its sign and currency in any of the usual places: `-$5`, `$-5`, `(5.00)`, `12,50 €` or `CHF 5`.
+/// A number with its sign and currency in any of the usual positions: `-$5`, `$-5`, `(5.00)`, `12,50 €` or `CHF 5`.
 private struct Amount {
   private static let currencyWords: Set<Substring> = [
     "R$", "US$", "A$", "C$", "kr", "kr.", "Fr.", "zł", "Kč", "Ft", "lei", "руб.", "円", "元", "USD", "EUR", "GBP", "CHF",

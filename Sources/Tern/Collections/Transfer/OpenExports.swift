@@ -42,14 +42,14 @@ final class OpenExports: MemoryKeeper {
       throw CommandError("ERR an export needs a connection; in Swift, use exportJSONLines")
     }
     let isDeclared: Bool = call.count > 3 && call.is(3, "DECLARED")
-    var rest: Int = isDeclared ? 4 : 3
+    var position: Int = isDeclared ? 4 : 3
     var words: [[UInt8]] = []
-    while rest + 3 < call.count, call.is(rest, "WHERE"), words.count < WrittenQuery.wordsMax {
-      words += (rest + 1...rest + 3).map(call.bytes)
-      rest += 4
+    while position + 3 < call.count, call.is(position, "WHERE"), words.count < WrittenQuery.wordsMax {
+      words += (position + 1...position + 3).map(call.bytes)
+      position += 4
     }
-    guard call.count == rest || call.count == rest + 2 && call.is(rest, "AFTER") else { throw .syntax }
-    var request = Request(isDeclared: isDeclared, cursor: call.count > rest ? call.bytes(rest + 1) : nil)
+    guard call.count == position || call.count == position + 2 && call.is(position, "AFTER") else { throw .syntax }
+    var request = Request(isDeclared: isDeclared, cursor: call.count > position ? call.bytes(position + 1) : nil)
     if !words.isEmpty {
       request.query = try WrittenQuery(words, fields: schema.inspectedFields, columns: schema.columns, hasPages: false)
     }

@@ -10,9 +10,9 @@ extension RecordCollection {
   ///   - options: how names and ambiguous values are read, and what happens to records that exist.
   ///   - migration: a name under which the progress is stored with each batch. A call with that name continues after
   ///     the lines that were imported, and does nothing after the migration has finished.
-  /// - Returns: the number of lines that are not empty; for a migration, that of all its calls.
-  /// - Throws: ``TernError/Code/notConvertible`` for a line that does not fit the type; as `insertInBatches`. The
-  ///   message names the line. Earlier batches stay.
+  /// - Returns: the number of lines that are not empty. For a migration, this is the total of all its calls.
+  /// - Throws: ``TernError/Code/notConvertible`` for a line that does not fit the type; the errors of
+  ///   `insertInBatches`. The message names the line. Earlier batches stay committed.
   @discardableResult
   public nonisolated(nonsending) func importJSONLines<Lines: AsyncSequence>(
     _ lines: Lines, options: ImportOptions = ImportOptions(), migration: String? = nil,
@@ -23,7 +23,8 @@ extension RecordCollection {
       numbered, options: options, migration: migration, progress: progress, at: CallSite(fileID, line))
   }
 
-  /// Imports a file of JSON lines, which it reads in small pieces on the caller's thread.
+  /// Adds a record for each line of JSON in the file at `path`, in short transactions, and returns the number of lines
+  /// that are not empty. The file is read in small pieces on the caller's thread. See <doc:ImportAndExport>.
   @discardableResult
   public nonisolated(nonsending) func importJSONLines(
     fromFile path: String, options: ImportOptions = ImportOptions(), migration: String? = nil,
@@ -104,7 +105,7 @@ extension RecordSelecting {
   /// Writes the matching records of one moment as lines of JSON, with their lifetimes and the fields that this type
   /// does not know. It reads a snapshot, as ``RecordStream`` does. See <doc:ImportAndExport>.
   ///
-  /// - Parameter write: gets some whole lines at a time, in UTF-8.
+  /// - Parameter write: is called repeatedly, each time with one or more whole lines in UTF-8.
   /// - Returns: the number of records.
   /// - Throws: errors of `write`, and those of a ``RecordStream``.
   @discardableResult

@@ -7,12 +7,13 @@ extension RecordCollection where Value: Versioned {
   /// records in the new form. Call it once, on any instance; repeating it does no harm. See <doc:Evolving>.
   ///
   /// - Parameters:
-  ///   - version: the type's own, or an earlier one of its chain. The final version never decreases.
+  ///   - version: the version that becomes final: the type's own, or an earlier one from which the type migrates. The
+  ///     final version never decreases.
   ///   - force: skips the check of the other instances. It is needed where Tern does not know them: with sentinels,
   ///     with plain replicas, and on a Redis Cluster.
-  /// - Throws: ``TernError/Code/refused`` with the instance's name if one cannot read the version, does not answer, or
-  ///   does not report its versions; ``TernError/Code/configuration`` if the type has no such version; the errors of
-  ///   `transaction`.
+  /// - Throws: ``TernError/Code/refused`` with the instance's name if an instance cannot read the version, does not
+  ///   answer, or does not report its versions; ``TernError/Code/configuration`` if the type has no such version; the
+  ///   errors of `transaction`.
   public func finalizeVersion(_ version: Int = Value.version, force: Bool = false) async throws {
     let name: String = schema.layout.name
     guard version >= 1, version <= Value.version else {
@@ -29,8 +30,8 @@ extension RecordCollection where Value: Versioned {
 }
 
 extension RecordCollection {
-  /// The version in which this instance stores new records. It is that of the type, unless the type is ``Reversible``
-  /// and its version is not final yet. Use it to enable features that need the new form.
+  /// The version in which this instance stores new records. It is the type's own version, unless the type is
+  /// ``Reversible`` and its version is not final yet. Use it to enable features that need the new form.
   ///
   /// - Throws: the errors of `Leader.run`.
   public func storedVersion() async throws -> Int {

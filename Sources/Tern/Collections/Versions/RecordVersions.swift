@@ -44,8 +44,8 @@ final class RecordVersions: Sendable {
   @inline(__always)
   func final(for db: borrowing Writer) -> Int {
     guard isReversible else { return current }
-    if let watch: KeyTracker = db.reader.direct.watch, !watch.dependencies.contains(key) {
-      watch.dependencies.append(key)
+    if let tracker: KeyTracker = db.reader.direct.tracker, !tracker.dependencies.contains(key) {
+      tracker.dependencies.append(key)
     }
     return final(in: db.database.engine)
   }
@@ -67,11 +67,11 @@ extension NamedSchema {
 
 extension RecordSchema {
   /// A record in the new form would stop the queries of old instances, now or after a rollback.
-  func objection(toStoring entry: Entry, at place: DerivedAccess) -> String? {
+  func objection(toStoring entry: Entry, at access: DerivedAccess) -> String? {
     guard versions.isReversible, entry.type == .string, entry.stringCount <= DocumentLayout.documentBytesMax else {
       return nil
     }
-    let stored: Int = versions.stored(final: RecordVersions.final(in: versions.key.array.withUnsafeBytes(place.entry)))
+    let stored: Int = versions.stored(final: RecordVersions.final(in: versions.key.array.withUnsafeBytes(access.entry)))
     guard stored < version, let written: Int = entry.withStringBytes({ try? JSONDocument($0).version(at: 0) }),
       written > stored
     else {

@@ -3,7 +3,8 @@ extension TernRecords {
   /// Stores the records of older versions in the present form, in batches, and returns their number. Their
   /// migrations can be deleted afterwards, unless an old instance still writes.
   ///
-  /// - Throws: as a query and a transaction; ``TernError/Code/notFinal`` while a ``Reversible`` version is not final.
+  /// - Throws: the errors of a query and of a transaction; ``TernError/Code/notFinal`` while a ``Reversible`` version
+  ///   is not final.
   @discardableResult
   public func rewriteOldRecords() async throws -> Int { try await collection.rewriteOldRecords() }
 
@@ -16,8 +17,10 @@ extension TernRecords where Value: Versioned {
   /// Declares that the deploy of a ``Reversible`` type will not be rolled back, so all instances store the new form.
   ///
   /// - Parameters:
-  ///   - version: the type's own, or an earlier one of its chain. The final version never decreases.
-  ///   - force: skips the check of the other instances, which Tern does not know with sentinels or on a Redis Cluster.
+  ///   - version: the version that becomes final: the type's own, or an earlier one from which the type migrates. The
+  ///     final version never decreases.
+  ///   - force: skips the check that the other instances can read the version. It is needed where Tern does not know
+  ///     the instances: with sentinels, with plain replicas, and on a Redis Cluster.
   /// - Throws: ``TernError/Code/refused`` if an instance cannot read the version or does not answer.
   public func finalizeVersion(_ version: Int = Value.version, force: Bool = false) async throws {
     try await collection.finalizeVersion(version, force: force)

@@ -24,7 +24,7 @@ public struct TernRecords<Value: Record>: TernSelecting {
     TernRecords(collection: collection, consistency: consistency)
   }
 
-  /// All records.
+  /// A selection of all records of the type.
   @inlinable
   public var selection: TernSelection<Value> { self.where(.all) }
 
@@ -38,17 +38,18 @@ public struct TernRecords<Value: Record>: TernSelecting {
 
   /// The record with this id, or nil if there is none. O(1).
   ///
-  /// - Throws: ``TernError/Code/notConvertible`` if its key holds something else; ``TernError/Code/newerVersion``;
-  ///   ``TernError/Code/stale`` at the time limit.
+  /// - Throws: ``TernError/Code/notConvertible`` if its key holds something other than such a record;
+  ///   ``TernError/Code/newerVersion``; ``TernError/Code/stale`` at the time limit.
   @inlinable @inline(__always)
   public func get(_ id: Value.ID, fileID: StaticString = #fileID, line: UInt = #line) async throws -> Value? {
     try await collection.get(id, consistency, fileID: fileID, line: line)
   }
 
-  /// The records with these ids at one moment, in their order, with nil for each that does not exist. On a Redis
-  /// Cluster, each is read at its own moment.
+  /// Returns the records with these ids, in the order of `ids`, with nil for each record that does not exist. All are
+  /// read at one moment, except on a Redis Cluster, where each record is read at its own moment.
   ///
-  /// - Throws: as for one id.
+  /// - Throws: ``TernError/Code/notConvertible`` if a key holds something other than such a record;
+  ///   ``TernError/Code/newerVersion``; ``TernError/Code/stale`` at the time limit.
   public func get(_ ids: [Value.ID], fileID: StaticString = #fileID, line: UInt = #line) async throws -> [Value?] {
     try await collection.get(ids, consistency, fileID: fileID, line: line)
   }
@@ -72,9 +73,9 @@ public struct TernRecords<Value: Record>: TernSelecting {
 
   // MARK: writes by id
 
-  /// Adds a record. Later automatic ids are higher than an integer id that you have chosen.
+  /// Adds a record. If its id is an integer, the ids that Tern assigns later are higher.
   ///
-  /// - Parameter lifetime: the time after which the record is removed; nil: never.
+  /// - Parameter lifetime: the time after which the record is removed, or nil to keep the record.
   /// - Throws: ``TernError/Code/duplicate`` if its id is taken, or its values in a unique index are.
   ///   ``TernError/Code/notEncodable`` if it exceeds a limit (<doc:Limits>), or has NaN. ``TernError/Code/reference``
   ///   if it refers to a missing record. Nothing was applied in these cases. Also the errors of a transaction.
@@ -88,7 +89,7 @@ public struct TernRecords<Value: Record>: TernSelecting {
   /// Adds a record with a new id, and returns it. Ids count up from 1, and may have gaps. An insert that begins after
   /// another has returned gets a higher id. With a partition key, that holds within each partition.
   ///
-  /// - Parameter make: gets the id. It may be called again with another, so use only the id of the returned record.
+  /// - Parameter make: gets the id. It may be called again with another id, so use only the id of the returned record.
   /// - Throws: errors of `make`, and those of an insert.
   @discardableResult @inlinable @inline(__always)
   public nonisolated(nonsending) func insert(
@@ -100,7 +101,7 @@ public struct TernRecords<Value: Record>: TernSelecting {
 
   /// Adds a record unless its id is taken, and returns whether it was added. An existing record is not changed.
   ///
-  /// - Throws: as an insert, but not for the id.
+  /// - Throws: the errors of an insert, except that a taken id is not an error.
   @discardableResult
   public func insertIfAbsent(
     _ record: Value, expiresIn lifetime: Duration? = nil, fileID: StaticString = #fileID, line: UInt = #line
@@ -109,9 +110,9 @@ public struct TernRecords<Value: Record>: TernSelecting {
   }
 
   /// Adds a record, or replaces whatever its key holds, including its lifetime and fields that this type does not know.
-  /// To keep those, use ``update(_:fileID:line:_:)``.
+  /// To keep the lifetime and those fields, use ``update(_:fileID:line:_:)``.
   ///
-  /// - Throws: as an insert, but not for the id.
+  /// - Throws: the errors of an insert, except that a taken id is not an error.
   @inlinable @inline(__always)
   public func upsert(
     _ record: Value, expiresIn lifetime: Duration? = nil, fileID: StaticString = #fileID, line: UInt = #line
@@ -123,7 +124,8 @@ public struct TernRecords<Value: Record>: TernSelecting {
   /// type does not know.
   ///
   /// - Parameter change: runs again if another write has changed the record meanwhile, so it must have no side effects.
-  /// - Throws: errors of `change`; ``TernError/Code/notConvertible`` if the key holds something else; as an upsert.
+  /// - Throws: errors of `change`; ``TernError/Code/notConvertible`` if the key holds something other than such a
+  ///   record; the errors of an upsert.
   @discardableResult @inlinable @inline(__always)
   public nonisolated(nonsending) func update(
     _ id: Value.ID, fileID: StaticString = #fileID, line: UInt = #line, _ change: (inout Value) throws -> Void
@@ -131,15 +133,17 @@ public struct TernRecords<Value: Record>: TernSelecting {
     try await collection.update(id, fileID: fileID, line: line, change)
   }
 
-  /// Removes a record, or whatever else its key holds. Returns whether there was something.
+  /// Removes the record with this id, or whatever else its key holds. Returns whether the key existed.
   ///
-  /// - Throws: ``TernError/Code/reference`` if another record refers to it and forbids that; as a transaction.
+  /// - Throws: ``TernError/Code/reference`` if another record refers to the record with the rule `restrict`; the errors
+  ///   of a transaction.
   @discardableResult
   public func delete(_ id: Value.ID, fileID: StaticString = #fileID, line: UInt = #line) async throws -> Bool {
     try await collection.delete(id, fileID: fileID, line: line)
   }
 
-  /// Lets a record expire after `lifetime`, or never for nil. Returns whether that has changed the record.
+  /// Lets the record with this id expire after `lifetime`, or never if `lifetime` is nil. Returns whether the record
+  /// was changed.
   @discardableResult
   public func expire(
     _ id: Value.ID, in lifetime: Duration?, fileID: StaticString = #fileID, line: UInt = #line

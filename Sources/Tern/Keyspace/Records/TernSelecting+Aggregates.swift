@@ -9,15 +9,15 @@ extension TernSelecting {
     try await selection.base.count(selection.consistency, fileID: fileID, line: line)
   }
 
-  /// The number of records for each value of a field. O(log n) for each value if an index has the condition's fields,
-  /// followed by this one.
+  /// Returns the number of matching records for each value of a field. O(log n) for each value if an index has the
+  /// condition's fields, followed by `field`.
   public func count<Field: Indexable & Hashable>(
     by field: KeyPath<Value, Field>, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> [Field: Int] {
     try await selection.base.count(by: field, selection.consistency, fileID: fileID, line: line)
   }
 
-  /// For each element of an array or a set, the number of records that have it.
+  /// For each element of an array or set field, returns the number of matching records that contain the element.
   @_disfavoredOverload
   public func count<Elements: IndexField & Sequence>(
     by field: KeyPath<Value, Elements>, fileID: StaticString = #fileID, line: UInt = #line
@@ -25,14 +25,15 @@ extension TernSelecting {
     try await selection.base.count(by: field, selection.consistency, fileID: fileID, line: line)
   }
 
-  /// The different values of a field, in ascending order. It costs as much as a count by that field.
+  /// Returns the distinct values of a field among the matching records, in ascending order. It costs as much as a count
+  /// by that field.
   public func distinct<Field: Indexable & Hashable>(
     _ field: KeyPath<Value, Field>, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> [Field] {
     try await selection.base.distinct(field, selection.consistency, fileID: fileID, line: line)
   }
 
-  /// The different elements of an array or a set, in ascending order.
+  /// Returns the distinct elements of an array or set field among the matching records, in ascending order.
   @_disfavoredOverload
   public func distinct<Elements: IndexField & Sequence>(
     _ field: KeyPath<Value, Elements>, fileID: StaticString = #fileID, line: UInt = #line
@@ -42,7 +43,8 @@ extension TernSelecting {
 
   // MARK: sums
 
-  /// The sum of a field; 0 without records. It decodes no record if this field and those of the condition are indexed.
+  /// Returns the sum of a field over the matching records, or 0 if none match. No record is decoded if this field and
+  /// the condition's fields are indexed.
   ///
   /// - Throws: ``TernError/Code/notConvertible`` if the sum is out of range.
   public func sum<Field: Summable>(
@@ -51,14 +53,16 @@ extension TernSelecting {
     try await selection.base.sum(field, selection.consistency, fileID: fileID, line: line)
   }
 
-  /// The sum of a field for each value of another. A group whose values are all nil has the sum 0.
+  /// Groups the matching records by `group`, and returns the sum of `field` for each group. A group whose values are
+  /// all nil has the sum 0.
   public func sum<Field: Summable, Group: Indexable & Hashable>(
     _ field: KeyPath<Value, Field>, by group: KeyPath<Value, Group>, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> [Group: Field.Sum] {
     try await selection.base.sum(field, by: group, selection.consistency, fileID: fileID, line: line)
   }
 
-  /// For each element of an array or a set, the sum of a field in the records that have it.
+  /// For each element of the array or set `group`, returns the sum of `field` over the matching records that contain
+  /// the element.
   @_disfavoredOverload
   public func sum<Field: Summable, Elements: IndexField & Sequence>(
     _ field: KeyPath<Value, Field>, by group: KeyPath<Value, Elements>, fileID: StaticString = #fileID,
@@ -67,7 +71,8 @@ extension TernSelecting {
     try await selection.base.sum(field, by: group, selection.consistency, fileID: fileID, line: line)
   }
 
-  /// The average of a field's values that are not nil, or nil if there are none. It costs as much as their sum.
+  /// Returns the average of a field over the matching records. Nil values are ignored, and the result is nil if there
+  /// are no other values. It costs as much as a sum.
   public func average<Field: Summable>(
     _ field: KeyPath<Value, Field>, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Field.Average? {
@@ -76,28 +81,32 @@ extension TernSelecting {
 
   // MARK: extremes, which cost as much as the first record in their order
 
-  /// The least value of a field, or nil without records.
+  /// Returns the least value of a field among the matching records, or nil if none match. It costs as much as reading
+  /// the first record in that order.
   public func minimum<Field: Indexable>(
     _ field: KeyPath<Value, Field>, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Field? {
     try await selection.base.minimum(field, selection.consistency, fileID: fileID, line: line)
   }
 
-  /// The least value of an optional field that is not nil, or nil if there is none.
+  /// Returns the least value of an optional field among the matching records. Nil values are ignored, and the result is
+  /// nil if there are no other values.
   public func minimum<Field: Indexable>(
     _ field: KeyPath<Value, Field?>, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Field? {
     try await selection.base.minimum(field, selection.consistency, fileID: fileID, line: line)
   }
 
-  /// The greatest value of a field, or nil without records.
+  /// Returns the greatest value of a field among the matching records, or nil if none match. It costs as much as
+  /// reading the first record in that order.
   public func maximum<Field: Indexable>(
     _ field: KeyPath<Value, Field>, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Field? {
     try await selection.base.maximum(field, selection.consistency, fileID: fileID, line: line)
   }
 
-  /// The greatest value of an optional field that is not nil, or nil if there is none.
+  /// Returns the greatest value of an optional field among the matching records. Nil values are ignored, and the result
+  /// is nil if there are no other values.
   public func maximum<Field: Indexable>(
     _ field: KeyPath<Value, Field?>, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Field? {

@@ -10,7 +10,7 @@ public protocol TernSelecting: Sendable {
   /// The selected records, as a query.
   var selection: TernSelection<Value> { get }
 
-  /// The records that also meet this condition.
+  /// Returns a narrower selection, with the records that also meet `condition`.
   func `where`(_ condition: RecordCondition<Value>) -> TernSelection<Value>
 }
 
@@ -31,7 +31,8 @@ extension TernSelecting {
 
   // MARK: records
 
-  /// Up to `size` records. O(log n + size) if an index has the condition's fields, followed by the order's.
+  /// Returns up to `size` matching records. O(log n + size) if an index has the condition's fields, followed by the
+  /// sorted fields.
   ///
   /// - Parameter cursor: the ``RecordPage/next`` of the previous page.
   @inlinable @inline(__always)
@@ -42,7 +43,8 @@ extension TernSelecting {
     return try await selection.base.page(size, after: cursor, selection.consistency, fileID: fileID, line: line)
   }
 
-  /// Up to `size` records with their related ones, all at one moment. A Redis Cluster reads those after the page.
+  /// Returns up to `size` matching records, each with its related records. All are read at one moment, except on a
+  /// Redis Cluster, where the related records are read after the page.
   public func page<Related>(
     _ size: Int, after cursor: RecordCursor? = nil, including relation: RecordRelation<Value, Related>,
     fileID: StaticString = #fileID, line: UInt = #line
@@ -51,15 +53,16 @@ extension TernSelecting {
       size, after: cursor, including: relation, selection.consistency, fileID: fileID, line: line)
   }
 
-  /// Up to `size` records after `offset` others, and the number of all matches. O(log n + size) if one range of an
-  /// index has the result in its order.
+  /// Skips `offset` matching records, and returns up to `size` records with the number of all matches. O(log n + size)
+  /// if one range of an index has the result in the query's order.
   public func page(
     _ size: Int, offset: Int, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> OffsetPage<Value> {
     try await selection.base.page(size, offset: offset, selection.consistency, fileID: fileID, line: line)
   }
 
-  /// A page by offset with related records, all at one moment. A Redis Cluster reads those after the page.
+  /// Skips `offset` matching records, and returns up to `size` records, each with its related records. All are read at
+  /// one moment, except on a Redis Cluster, where the related records are read after the page.
   public func page<Related>(
     _ size: Int, offset: Int, including relation: RecordRelation<Value, Related>, fileID: StaticString = #fileID,
     line: UInt = #line
@@ -78,14 +81,15 @@ extension TernSelecting {
     try await page(1, fileID: fileID, line: line).first
   }
 
-  /// The matching records of one moment, without holding them all in memory.
+  /// Returns a sequence of the records that match at one moment, without holding them all in memory.
   public func stream(fileID: StaticString = #fileID, line: UInt = #line) -> RecordStream<Value> {
     selection.base.stream(selection.consistency, fileID: fileID, line: line)
   }
 
-  /// The result, and again whenever it has changed. The first result is as fresh as that of a query.
+  /// Returns a sequence that delivers the query's result, and delivers it again whenever it has changed. The first
+  /// result is as fresh as that of a query.
   ///
-  /// - Parameter limit: observes only this many records from the start of the result; nil: all.
+  /// - Parameter limit: the number of records to observe from the start of the result, or nil for all records.
   public func observe(limit: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line) -> LiveQuery<Value> {
     var query: LiveQuery<Value> = selection.base.observe(limit: limit, fileID: fileID, line: line)
     query.firstConsistency = selection.consistency
@@ -94,7 +98,7 @@ extension TernSelecting {
 
   /// Writes the matching records of one moment as lines of JSON, and returns their number: see <doc:ImportAndExport>.
   ///
-  /// - Parameter write: gets some whole lines at a time, in UTF-8.
+  /// - Parameter write: is called repeatedly, each time with one or more whole lines in UTF-8.
   @discardableResult
   public nonisolated(nonsending) func exportJSONLines(
     to write: nonisolated(nonsending) ([UInt8]) async throws -> Void
@@ -105,12 +109,15 @@ extension TernSelecting {
   // MARK: changes in batches
 
   /// Changes the matching records in short transactions, and returns their number: see
-  /// <doc:Transactions#Large-changes>. A record that matches from the start until its turn is changed exactly once.
+  /// <doc:Transactions#Large-changes>. A record that matches from the start until the call reaches it is changed
+  /// exactly once.
   ///
   /// - Parameters:
-  ///   - migration: a name under which the progress is stored with each batch, so that a later call continues there.
+  ///   - migration: a name under which the progress is stored with each batch, so that a later call continues from the
+  ///     stored progress.
   ///   - change: may be called several times for a record, so it must have no side effects.
-  /// - Throws: errors of `change` and `progress`; as a query and a transaction. Earlier batches stay.
+  /// - Throws: errors of `change` and `progress`; the errors of a query and of a transaction. Earlier batches stay
+  ///   committed.
   @discardableResult
   public nonisolated(nonsending) func updateInBatches(
     migration: String? = nil, progress: RecordProgress.Handler = { _ in }, fileID: StaticString = #fileID,
