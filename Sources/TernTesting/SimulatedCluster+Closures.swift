@@ -161,7 +161,7 @@ extension SimulatedCluster: KeyspaceTransacting {
   ) throws -> Outcome {
     try perform(writes: true, wait, nil, fileID, line) { core in
       try checkingSlots("\(fileID):\(line)") { watch in
-        let writer = try Writer(core.engine, database, coder: coder, watch: watch)
+        let writer = try Writer(core.engine, database, coder: coder, tracker: watch)
         return try body(writer)
       }
     } after: {

@@ -154,7 +154,7 @@ public struct SimulatedInstance: KeyspaceTransacting {
     after: (NodeCore, Value) -> Outcome
   ) throws -> Outcome {
     try cluster.perform(on: name, writes: true, wait, nil) { core in
-      try cluster.checkingSlots(site) { try body(try Writer(core.engine, database, coder: coder, watch: $0)) }
+      try cluster.checkingSlots(site) { try body(try Writer(core.engine, database, coder: coder, tracker: $0)) }
     } after: {
       after($0, $1)
     }

@@ -130,7 +130,7 @@ public struct SimulatedLeader: KeyspaceLeading {
 
   private func execute(_ requests: [KeyspaceRequest], in engine: Engine) throws -> [Result<Reply, TernError>] {
     try cluster.checkingSlots(KeyspaceRequest.site(of: requests)) { watch in
-      let writer = try Writer(engine, database, coder: cluster.coder, watch: watch)
+      let writer = try Writer(engine, database, coder: cluster.coder, tracker: watch)
       var replies: [Result<Reply, TernError>] = []
       for request in requests {
         do throws(TernError) {

@@ -132,11 +132,11 @@ struct DirectAccess {
   /// Notes all keys; nil if the program does not check their slots. Counting references would cost more than a small
   /// value.
   private let watching: Unmanaged<KeyTracker>?
-  var watch: KeyTracker? { watching?.takeUnretainedValue() }
+  var tracker: KeyTracker? { watching?.takeUnretainedValue() }
 
-  init(_ database: TernEngine.Database, watch: KeyTracker? = nil) {
+  init(_ database: TernEngine.Database, tracker: KeyTracker? = nil) {
     self.database = database
-    watching = watch.map { .passUnretained($0) }
+    watching = tracker.map { .passUnretained($0) }
   }
 
   @inline(__always)
@@ -150,7 +150,7 @@ struct DirectAccess {
   private func require(_ key: UnsafeRawBufferPointer) throws(TernError) { if watching != nil { try askWatch(key) } }
 
   @inline(never)
-  private func askWatch(_ key: UnsafeRawBufferPointer) throws(TernError) { try watch?.require(key) }
+  private func askWatch(_ key: UnsafeRawBufferPointer) throws(TernError) { try tracker?.require(key) }
 
   /// For a key whose former value no longer shows.
   @inline(__always)
@@ -158,8 +158,8 @@ struct DirectAccess {
 
   @inline(never)
   private func tellWatch(overwritten key: UnsafeRawBufferPointer) {
-    watch?.note(key)
-    watch?.noteOverwritten(key)
+    tracker?.note(key)
+    tracker?.noteOverwritten(key)
   }
 
   @inline(__always)

@@ -217,7 +217,7 @@ extension Node {
     if let unwaited { unwaited.noteClosure(at: site) }
     try enter(writes: true, isUndoable: isUndoable || closures.slotCheck == .refuse, at: site) { engine in
       try closures.checkingOwnData("write", site) { watch in
-        let writer = try Writer(engine, database, coder: coder, watch: watch)
+        let writer = try Writer(engine, database, coder: coder, tracker: watch)
         try body(writer)
       }
     }
@@ -305,9 +305,9 @@ extension Node {
 extension Reader: KeyspaceReading {
   /// Runs a command of this database.
   public borrowing func execute(_ request: KeyspaceRequest) throws(TernError) -> Reply {
-    if let trace { return try trace.execute(request, database: database.index, direct.watch) }
+    if let trace { return try trace.execute(request, database: database.index, direct.tracker) }
     return try request.run(
-      database.engine, database: database.index, mayWrite: false, watch: direct.watch, inClosure: true)
+      database.engine, database: database.index, mayWrite: false, watch: direct.tracker, inClosure: true)
   }
 }
 
@@ -315,6 +315,6 @@ extension Writer: KeyspaceWriting {
   /// Runs a command of this database.
   public borrowing func execute(_ request: KeyspaceRequest) throws(TernError) -> Reply {
     try request.run(
-      database.engine, database: database.index, mayWrite: true, watch: reader.direct.watch, inClosure: true)
+      database.engine, database: database.index, mayWrite: true, watch: reader.direct.tracker, inClosure: true)
   }
 }

@@ -52,7 +52,7 @@ extension Node {
         var call: ReadCall = reads.begin(.leader, within: nil, ReadTarget(database: database))
         call.requireWholeLog()
         try await reads.finish(&call, on: self) { db in
-          db.direct.watch?.isExempt = true
+          db.direct.tracker?.isExempt = true
           for name in names { _ = db.exists(Bytes(name)) }
         }
         guard try await whenUnlocked({ try reads.withNode { core, _ in core.engine.watches.isBroken(watch) } }) else {
@@ -63,7 +63,7 @@ extension Node {
       try Task.checkCancellation()
       let outcome: Value? = try await transaction(database: database, fileID: fileID, line: line) { db in
         // The watch covers the time until this attempt, and the leader's validation the rest.
-        db.reader.direct.watch?.dependencies = names.map { Bytes($0) }
+        db.reader.direct.tracker?.dependencies = names.map { Bytes($0) }
         return db.database.engine.watches.isBroken(watch) ? nil : .some(try body(db, plan))
       }
       if let outcome { return outcome }

@@ -114,7 +114,7 @@ public final class Node: Service, Sendable {
   deinit {
     // A node that was never stopped would otherwise leave its threads and descriptors behind, and lose its last writes.
     stopMetrics()
-    closures.stopWatching()
+    closures.stopMonitoring()
     guard case .running = phase.withLock({ $0 }), host.isServing else { return host.stopElsewhere() }
     host.elsewhere { [ending] in ending.stopAtOnce() }
   }
@@ -259,7 +259,7 @@ public final class Node: Service, Sendable {
     // what they push.
     waiters.endAll(in: host)
     stopMetrics()
-    closures.stopWatching()
+    closures.stopMonitoring()
     switch before {
     case .idle: ending.ended.finish()
     case .running where !ending.ended.isFinished:

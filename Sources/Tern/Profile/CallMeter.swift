@@ -88,12 +88,12 @@ extension CallSiteTable {
 extension RecordCollection {
   @inline(__always)
   func place(_ kind: CallKind, _ fileID: StaticString, _ line: UInt) -> CallSiteHandle? {
-    places?.place(
+    callSites?.place(
       CallSite(fileID, line), kind, subjectID: UInt(bitPattern: ObjectIdentifier(schema)), subject: schema.layout.name)
   }
 
   package func meter(_ kind: CallKind, _ fileID: StaticString, _ line: UInt) -> CallMeter? {
-    guard let places, let place: CallSiteHandle = place(kind, fileID, line) else { return nil }
+    guard let places = callSites, let place: CallSiteHandle = place(kind, fileID, line) else { return nil }
     return CallMeter(place, in: places)
   }
 

@@ -36,7 +36,7 @@ package final class CallProfile: Sendable {
 
   func reset() {
     for row in rows.withLock({ $0 }) { row.reset() }
-    closures.forgetSlowPlaces()
+    closures.forgetSlowCallSites()
   }
 
   func addRow(_ key: CallSiteTable.Key, _ site: CallSite, _ kind: CallKind, _ subject: String) -> Unmanaged<CallSiteRow>

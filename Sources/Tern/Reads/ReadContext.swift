@@ -76,7 +76,7 @@ package final class ReadContext: Sendable {
     var thrown: (any Error)?
     do {
       try host.runClosure(for: target) { checked in
-        try body(try Reader(trace.viewer.engine, target.database, coder: coder, watch: trace.attach(checked)))
+        try body(try Reader(trace.viewer.engine, target.database, coder: coder, tracker: trace.attach(checked)))
       }
     } catch {
       thrown = error

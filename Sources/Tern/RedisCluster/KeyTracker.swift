@@ -202,7 +202,7 @@ extension KeyspaceRequest {
 
 extension Writer {
   /// Whether the closure runs on copies of a Redis Cluster's keys.
-  package var runsOnCopies: Bool { reader.direct.watch?.purpose == .copies }
+  package var runsOnCopies: Bool { reader.direct.tracker?.purpose == .copies }
 
   /// Runs Tern's own reads, whose results the closure does not see. On copies they need no round trip, since the commit
   /// checks them.
@@ -219,7 +219,7 @@ extension Writer {
   /// Declares that the closure only reads these fields of a key, and otherwise only adds to it. This spares a Redis
   /// Cluster the copy of a large key, and a follower the conflicts with other fields.
   package borrowing func useOnly(_ fields: [Bytes], of key: Bytes) {
-    guard let watch: KeyTracker = reader.direct.watch else { return }
+    guard let watch: KeyTracker = reader.direct.tracker else { return }
     watch.note(fields, of: key)
     key.withKeyspaceBytes { watch.note($0) }
   }

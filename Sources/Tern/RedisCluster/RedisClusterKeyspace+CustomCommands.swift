@@ -33,7 +33,7 @@ extension RedisClusterKeyspace {
       return try Node.result(scripted.output(of: reply) as? Command.Output)
     }
     let answer = try await ClusterTransaction.perform(on: self, within: limit) { db in
-      db.reader.direct.watch?.coverage?.isAssuming = command is any AssumingCommand
+      db.reader.direct.tracker?.coverage?.isAssuming = command is any AssumingCommand
       return try Self.converting { try ExactForm.answer(try command.run(db)) }
     }
     return try CommandValue.output(Command.Output.self, in: Reply(answer), of: Command.name)

@@ -20,7 +20,7 @@ extension CommandHost {
   {
     try call.engine.runCustom(command, for: call.session) {
       try checkingSlots(command) { watch in
-        try body(try Writer(call.engine, call.session.databaseIndex, coder: coder, watch: watch))
+        try body(try Writer(call.engine, call.session.databaseIndex, coder: coder, tracker: watch))
       }
     }
   }
@@ -87,7 +87,7 @@ extension CustomCommand {
     do {
       return try engine.runCustom(name, for: nil) {
         func run(_ watch: KeyTracker?) throws -> Output {
-          let db = try Writer(engine, database, coder: host.coder, watch: watch)
+          let db = try Writer(engine, database, coder: host.coder, tracker: watch)
           return try host.running(name) { try runWithinMemory(db) }
         }
         return if let outer { try run(outer) } else { try host.checkingSlots(name, run) }
@@ -107,7 +107,7 @@ extension CustomCommand {
   ) throws -> Output {
     // The answer has to be in the slot of the command's keys.
     let answer = try host.checkingSlots(Self.name) { watch in
-      try once.answer(in: try Writer(engine, database, coder: host.coder, watch: watch)) {
+      try once.answer(in: try Writer(engine, database, coder: host.coder, tracker: watch)) {
         try ExactForm.answer(try perform(in: engine, database: database, record, for: host, watch: watch))
       }
     }

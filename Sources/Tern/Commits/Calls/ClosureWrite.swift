@@ -105,7 +105,7 @@ final class ClosureWrite {
         checked?.ranges = tracker?.ranges
         checked?.ids = tracker?.ids
         tracker = checked ?? tracker
-        try body(try Writer(engine, call.options.database, coder: pump.driver.coder, watch: tracker))
+        try body(try Writer(engine, call.options.database, coder: pump.driver.coder, tracker: tracker))
       }
       if let error: CommandError = engine.hostTransactionFailure { throw error }
       if let error: CommandError = engine.memory.writeLimit.refusal(of: engine.effects.pendingBytes.count - start) {

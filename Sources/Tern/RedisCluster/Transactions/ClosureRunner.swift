@@ -70,7 +70,7 @@ final class ClosureRunner: Sendable {
     watch.isRedisCluster = isRedisCluster
     let result = Result {
       try core.transact(writes: true, isUndoable: true, now: now) { engine in
-        try body(try Writer(engine, 0, coder: coder, watch: watch))
+        try body(try Writer(engine, 0, coder: coder, tracker: watch))
       }
     }
     var record = RunRecord(watch: watch, coverage: coverage)

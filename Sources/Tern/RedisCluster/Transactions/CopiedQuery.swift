@@ -78,11 +78,11 @@ struct CopiedQuery<Value: Record> {
 /// `SlotCheck` finds.
 extension Reader {
   /// nil on a node that does not check slots.
-  var slotWatch: KeyTracker? { direct.watch.flatMap { $0.purpose == .footprint ? nil : $0 } }
+  var slotWatch: KeyTracker? { direct.tracker.flatMap { $0.purpose == .footprint ? nil : $0 } }
 
   /// Tells the watch that the key is that of a record.
   borrowing func note(record key: Bytes, _ schema: any PlacedSchema) {
-    direct.watch?.note(record: key, schema) { try? get(key, as: Bytes.self) }
+    direct.tracker?.note(record: key, schema) { try? get(key, as: Bytes.self) }
   }
 
   /// The same, for a record whose existence the closure will learn.
