@@ -169,7 +169,7 @@ extension SimulatedCluster: KeyspaceTransacting {
   ) throws -> Outcome {
     try perform(writes: true, wait, nil, fileID, line) { core in
       try checkingSlots("\(fileID):\(line)") { tracker in
-        let writer = try Writer(core.engine, database, coder: coder, watch: tracker)
+        let writer = try Writer(core.engine, database, coder: coder, tracker: tracker)
         return try body(writer)
       }
     } after: {

@@ -136,7 +136,7 @@ public struct SimulatedLeader: KeyspaceLeading {
 
   private func execute(_ requests: [KeyspaceRequest], in engine: Engine) throws -> [Result<Reply, TernError>] {
     try cluster.checkingSlots(KeyspaceRequest.site(of: requests)) { tracker in
-      let writer = try Writer(engine, database, coder: cluster.coder, watch: tracker)
+      let writer = try Writer(engine, database, coder: cluster.coder, tracker: tracker)
       var replies: [Result<Reply, TernError>] = []
       for request in requests {
         do throws(TernError) {

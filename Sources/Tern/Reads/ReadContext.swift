@@ -86,7 +86,7 @@ package final class ReadContext: Sendable {
     var thrown: (any Error)?
     do {
       try host.runClosure(for: target) { slotTracker in
-        try body(try Reader(trace.viewer.engine, target.database, coder: coder, watch: trace.attach(slotTracker)))
+        try body(try Reader(trace.viewer.engine, target.database, coder: coder, tracker: trace.attach(slotTracker)))
       }
     } catch {
       thrown = error

@@ -178,7 +178,7 @@ final class ReadTrace: @unchecked Sendable {
 extension Reader {
   /// The trace of the read that this reader belongs to. nil if the reader works on live data under the node's lock, or
   /// on an explicit `Snapshot`.
-  var trace: ReadTrace? { direct.watch?.trace }
+  var trace: ReadTrace? { direct.tracker?.trace }
 
   /// A function that long-running code in other modules can poll. It returns true once the read was cancelled or has
   /// reached its time limit.
