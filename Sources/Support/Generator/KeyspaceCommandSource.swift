@@ -1,4 +1,4 @@
-/// The Swift source of the typed methods of `TernKeyspace`. Each passes a command and the caller's place to `run`.
+/// The Swift source of the typed methods of `TernKeyspace`. Each passes a command and the call site to `run`.
 struct KeyspaceCommandSource {
   private(set) var methods: [String] = []
 

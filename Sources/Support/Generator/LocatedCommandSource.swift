@@ -22,7 +22,7 @@ struct LocatedCommandSource {
       "\(LocatedCommandSource.hidden) \(publicMethod(effects: effects, body: body))"
     }
 
-    /// The call of the command's value, with the caller's place.
+    /// The call of the command's value, with the call site.
     fileprivate var locatedRun: String {
       let arguments: [String] = parameters.map(\.passed) + ["fileID: fileID", "line: line"]
       return "run(.\(name)(\(arguments.joined(separator: ", "))))"

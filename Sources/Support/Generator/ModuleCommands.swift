@@ -49,7 +49,7 @@ enum ModuleCommands {
     }
   }
 
-  /// For an optional argument that is always sent, so that the one after it cannot take its place.
+  /// The default of an optional argument that is always sent, so that the next argument is not mistaken for it.
   static func defaultValue(of argument: CommandArgument, _ namespace: String) -> String? {
     // The result of OBJKEYS depends on its path, which therefore must be `Sendable`.
     guard namespace.hasPrefix("JSON."), namespace != "JSON.OBJKEYS", argument.isOptional, !argument.isMultiple else {

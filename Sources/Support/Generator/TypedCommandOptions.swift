@@ -25,6 +25,8 @@ struct TypedCommandOptions {
   private var definitions: [(command: [String], types: [(name: String, text: String)])] = []
   private var command: [String] { definitions.last?.command ?? [] }
   private var namespace: String { command.joined(separator: ".") }
+  /// The current command's name as Redis writes it, such as `XGROUP CREATE`.
+  private var commandName: String { command.joined(separator: " ") }
   /// `SET.`, before the names of a command's types.
   private var prefix: String { command.joined().filter(\.isLetter) + "." }
 
@@ -34,7 +36,7 @@ struct TypedCommandOptions {
     definitions.filter { !$0.types.isEmpty }.map { command, types in
       """
 
-      /// Options of `\(command.joined(separator: " "))`.
+      /// The types of the options that the command `\(command.joined(separator: " "))` takes.
       public enum \(command.joined().filter(\.isLetter)) {
       \(types.map(\.text).joined(separator: "\n\n"))
       }
@@ -145,12 +147,13 @@ struct TypedCommandOptions {
   }
 
   private mutating func definition(ofEnum options: [CommandArgument]) -> String {
-    let head = "  /// One of `\(options.map(TypedCommandWriter.syntax).joined(separator: " | "))`.\n  public enum @@: "
+    let choices: String = options.map(TypedCommandWriter.syntax).joined(separator: " | ")
+    let head = "  /// A choice between these options of `\(commandName)`: `\(choices)`.\n  public enum @@: "
     if options.allSatisfy(\.isWord) {
       let cases = options.map { option in
         let word = option.token.map { "\($0)" } ?? ""
-        return
-          "    /// `\(word)`\n    case \(Self.escaped(TypedCommandWriter.label(option, namespace))) = \"\(word)\"\n"
+        let label: String = Self.escaped(TypedCommandWriter.label(option, namespace))
+        return "\(comment(forOption: word))\n    case \(label) = \"\(word)\"\n"
       }
       return head + "String, KeyspaceRequestWord, Hashable, Sendable {\n\(cases.joined())  }"
     }
@@ -158,7 +161,7 @@ struct TypedCommandOptions {
     var branches: [String] = []
     for option in options {
       let label = Self.escaped(TypedCommandWriter.label(option, namespace))
-      cases.append("    /// `\(TypedCommandWriter.syntax(option))`")
+      cases.append(comment(forOption: TypedCommandWriter.syntax(option)))
       if option.isWord {
         cases.append("    case \(label)")
         branches.append("      case .\(label): request.word(\"\(option.token.map { "\($0)" } ?? "")\")")
@@ -186,12 +189,15 @@ struct TypedCommandOptions {
   private mutating func definition(ofStruct parts: [CommandArgument]) -> String {
     let (parameters, encoding) = lower(parts, isMethod: false)
     let syntax = parts.map(TypedCommandWriter.syntax).joined(separator: " ")
-    var lines = ["  /// `\(syntax)`", "  public struct @@: KeyspaceRequestPart, Hashable, Sendable {"]
+    var lines = [
+      "  /// Arguments that `\(commandName)` takes together: `\(syntax)`.",
+      "  public struct @@: KeyspaceRequestPart, Hashable, Sendable {",
+    ]
     for (field, part) in zip(parameters, parts.filter(TypedCommandWriter.isField)) {
-      lines.append("    /// `\(TypedCommandWriter.syntax(part))`")
+      lines.append(comment(forOption: TypedCommandWriter.syntax(part)))
       lines.append("    public var \(field.escaped): \(local(field.stored))")
     }
-    lines.append("    /// `\(syntax)`")
+    lines.append("    /// Creates the arguments `\(syntax)` of `\(commandName)`.")
     lines.append("    public init(\(parameters.map { local($0.declaration) }.joined(separator: ", "))) {")
     for field in parameters {
       let value = field.escaped
@@ -203,6 +209,14 @@ struct TypedCommandOptions {
       "    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request\(encoding) }")
     lines.append("  }")
     return lines.joined(separator: "\n")
+  }
+
+  /// The documentation comment of an enum case or a property: the option's meaning, and its syntax in Redis.
+  private func comment(forOption syntax: String) -> String {
+    guard let meaning: String = OptionMeanings.meaning(of: syntax, in: commandName) else {
+      return "    /// The option `\(syntax)` of `\(commandName)`."
+    }
+    return "    /// \(meaning) This is `\(syntax)` in the syntax of `\(commandName)`."
   }
 
   /// A type's name as it is written beside the type.

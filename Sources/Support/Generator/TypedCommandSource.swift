@@ -17,7 +17,7 @@ struct TypedCommandSource {
   private var leading: [String] = []
   private var waitingAnywhere: [String] = []
 
-  /// The source is that of another product than Tern. It has no overloads with the caller's place, and cannot link to
+  /// The source is that of another product than Tern. It has no overloads that note the call site, and cannot link to
   /// Tern's documentation.
   private let isOutside: Bool
 
@@ -69,8 +69,11 @@ struct TypedCommandSource {
     let discardable = result != .nothing && isWrite ? "@discardableResult " : ""
     let returned = result.type.map { " -> \($0)" } ?? ""
     let name = ".init(\"\(parts[0])\")" + parts.dropFirst().map { ".word(\"\($0)\")" }.joined()
+    let command: String = "`\(parts.joined(separator: " "))`"
+    let summary: String = "\(spec.summary) This is the command \(command)."
+    let waitingSummary: String = "\(summary) See <doc:Messages#Wait-for-elements>."
     let isAlwaysWaiting = TypedCommandWriter.waiting.contains(fullName)
-    // These have an overload that notes the caller's place. A command with one key can only meet another slot in a
+    // These have an overload that notes the call site. A command with one key can only meet another slot in a
     // transaction.
     let locatesValue: Bool = spec.usesKeys && !isOutside
     let locatesMethods: Bool = spec.mayUseSeveralKeys && !isOutside
@@ -88,16 +91,15 @@ struct TypedCommandSource {
         + ["\(marks)public func \(function)(\(list)) throws(TernError)\(returned) { try run(\(call)) }"]
       if isWrite { writing.append(Self.indented(method)) } else { reading.append(Self.indented(method)) }
 
-      let command = "`\(parts.joined(separator: " "))`"
       leading.append(
         Self.indented([
-          "/// \(spec.summary) \(command).",
+          "/// \(summary)",
           "\(marks)public func \(function)(\(list)) async throws\(returned) { try await run(\(call)) }",
         ]))
       let conversion = result == .nothing ? "_ in" : result == .reply ? "$0" : "try $0\(result.conversion)"
       values.append(
         Self.indented([
-          "/// \(spec.summary) \(command).",
+          "/// \(summary)",
           "\(locatesValue ? "@_disfavoredOverload " : "")public static func \(function)(\(list)) -> Self where Value "
             + "== \(result.type ?? "Void") { Self(\(name)\(encoding)) { \(conversion) } }",
         ]))
@@ -106,7 +108,7 @@ struct TypedCommandSource {
       if locatesValue { located.addValue(signature) }
       if locatesMethods { located.addMethods(signature) }
       if locatesValue, !locatesMethods, isWrite { located.addNodeWrite(signature) }
-      keyspace.add(signature, summary: "\(spec.summary) \(command).")
+      keyspace.add(signature, summary: summary)
     }
     if isAlwaysWaiting || TypedCommandWriter.optionallyWaiting.contains(fullName) {
       var arguments = TypedCommandWriter.shaped(spec.arguments, fullName)
@@ -122,15 +124,14 @@ struct TypedCommandSource {
           ]))
       waitingAnywhere.append(
         Self.indented([
-          "/// \(spec.summary) `\(parts.joined(separator: " "))`; see <doc:Messages#Wait-for-elements>.",
+          "/// \(waitingSummary)",
           "\(marks)public func \(function)(\(list)) async throws\(returned) "
             + "{ try await executeWaiting(\(name)\(encoding))\(result.conversion) }",
         ]))
       let signature = LocatedCommandSource.Signature(
         name: function, parameters: parameters, result: result.type, isWrite: isWrite)
       if locatesMethods { located.addWaiting(signature, request: name + encoding, conversion: result.conversion) }
-      let summary: String = "\(spec.summary) `\(parts.joined(separator: " "))`; see <doc:Messages#Wait-for-elements>."
-      keyspace.addWaiting(signature, summary: summary, request: name + encoding, conversion: result.conversion)
+      keyspace.addWaiting(signature, summary: waitingSummary, request: name + encoding, conversion: result.conversion)
     }
   }
 
@@ -143,17 +144,17 @@ struct TypedCommandSource {
     let origin = fullName == "delifeq" ? "Valkey" : spec.group.moduleName.map { "Redis's module \($0)" } ?? "Redis"
     lines.append(
       """
-      /// `\(fullName.uppercased().replacing("|", with: " "))`, since \(origin) \(spec.since). Complexity: \
-      \(spec.complexity).
+      /// This is the command `\(fullName.uppercased().replacing("|", with: " "))`, available since \(origin) \
+      \(spec.since). Complexity: \(spec.complexity).
       """
     )
     if let deprecated = spec.deprecated {
-      lines.append("/// Deprecated since \(deprecated.since): \(deprecated.replacedBy).")
+      lines.append("/// Deprecated since \(deprecated.since), and replaced by \(deprecated.replacedBy).")
     }
     var own =
       errors[fullName] ?? (isOfType(spec) ? "``TernError/Code/wrongType`` if a key holds another kind of value" : "")
     if waits { own += (own.isEmpty ? "" : "; ") + "`CancellationError`" }
-    lines.append("/// - Throws: \(own.isEmpty ? "``TernError``" : own); see <doc:TypedCommands#Errors>.")
+    lines.append("/// - Throws: \(own.isEmpty ? "a ``TernError``" : own); see <doc:TypedCommands#Errors>.")
     return lines
   }
 
