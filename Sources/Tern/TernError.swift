@@ -9,11 +9,11 @@ internal import TernFormats
 
 /// An error of Tern: a code for programs, and a message for people.
 public struct TernError: Error, Hashable, Sendable, CustomStringConvertible {
-  /// The kind of error. Open-ended: new kinds come with new versions, so a `switch` needs a `default`.
+  /// The kind of an error. New versions of Tern can add kinds, so a `switch` over a code needs a `default`.
   public struct Code: RawRepresentable, Hashable, Sendable {
     /// The code's name, for logs and metrics.
     public let rawValue: String
-    /// A code with this name.
+    /// Creates a code with the given name.
     public init(rawValue: String) { self.rawValue = rawValue }
 
     /// The key holds another kind of value.
@@ -25,15 +25,16 @@ public struct TernError: Error, Hashable, Sendable, CustomStringConvertible {
     /// This node is a replica; writes go to its primary, which the message names (``Node/leader`` sends commands
     /// there).
     public static let readOnly = Code(rawValue: "readOnly")
-    /// The data are still being loaded, or indexed.
+    /// The node is still loading its data, or building its indexes.
     public static let loading = Code(rawValue: "loading")
-    /// The node refuses this for now: a failing disk, too few replicas, too little memory, or a pause.
+    /// The node refuses the call for now, for example because of a failing disk, too few replicas, too little memory,
+    /// or a pause.
     public static let refused = Code(rawValue: "refused")
     /// A write may or may not have been applied, or may not survive: no quorum acknowledged it in time, this node no
     /// longer leads, or the reply was lost. Errors with other codes can also follow a write: check
     /// ``TernError/isOutcomeUnknown``.
     public static let outcomeUnknown = Code(rawValue: "outcomeUnknown")
-    /// No leader was found, or none accepted the command, in time. Nothing was applied.
+    /// No leader was found in time, or no leader accepted the command in time. Nothing was applied.
     public static let unavailable = Code(rawValue: "unavailable")
     /// This node's data did not become fresh enough in time (``ReadConsistency``), or did not reach the position of a
     /// change feed.
@@ -51,33 +52,36 @@ public struct TernError: Error, Hashable, Sendable, CustomStringConvertible {
     /// The node has not been started, or has been stopped. An awaited call first waits for the start, until its
     /// deadline.
     public static let notRunning = Code(rawValue: "notRunning")
-    /// A method of the node was called inside a closure of the same node, on the same thread. It would wait for itself.
+    /// A method of the node was called inside a closure of the same node, on the same thread, which would deadlock.
     public static let reentrant = Code(rawValue: "reentrant")
-    /// Two tasks wait for the next change of the same ``Changes``. The first is not disturbed.
+    /// A task asked for the next change of a ``Changes`` sequence while another task was already waiting for it. The
+    /// task that was waiting is not disturbed.
     public static let inUse = Code(rawValue: "inUse")
-    /// A transaction gave up, since others changed what it had read during each attempt. Nothing was applied.
+    /// A transaction gave up, because other writers changed the data that it had read during each attempt. Nothing was
+    /// applied.
     public static let conflict = Code(rawValue: "conflict")
     /// The log no longer holds the position of the change feed: start from a ``Node/snapshot()``.
     public static let tooOld = Code(rawValue: "tooOld")
     /// A value could not be encoded (``ValueCoder``).
     public static let notEncodable = Code(rawValue: "notEncodable")
-    /// The leader, or this node, does not know a command of the program (``Node/register(_:)``) or of a ``NodeModule``.
-    /// Nothing was applied.
+    /// A custom command (``Node/register(_:)``) or a command of a ``NodeModule`` is unknown to the leader, or to this
+    /// node. Nothing was applied.
     public static let unknownCommand = Code(rawValue: "unknownCommand")
-    /// The data are on another server or a cluster now, which the message names (``Node/Mirror``). Nothing was applied.
+    /// The data have moved to another server or cluster, which the message names (``Node/Mirror``). Nothing was
+    /// applied.
     public static let moved = Code(rawValue: "moved")
     /// The keys of a command, a script or a transaction are in different slots of a Redis Cluster. Nothing was applied.
     public static let severalSlots = Code(rawValue: "severalSlots")
-    /// A newer version of the program has written the value (``Versioned``), so this one must neither read nor update
-    /// it.
+    /// A newer version of the program has written the value (``Versioned``), so this version must neither read nor
+    /// update it.
     public static let newerVersion = Code(rawValue: "newerVersion")
     /// A ``Reversible`` type is still stored in an old form, and the call needs the new one. The value was not written.
     public static let notFinal = Code(rawValue: "notFinal")
-    /// A record with this id exists, or another has the same values in a unique index. Nothing was applied.
-    /// ``TernError/isDuplicate(of:_:)`` tells which.
+    /// A record with the same id exists, or another record has the same values in a unique index. Nothing was applied.
+    /// ``TernError/isDuplicate(of:_:)`` tells the two cases apart.
     public static let duplicate = Code(rawValue: "duplicate")
-    /// A record refers to one that does not exist, or another refers to the one that was to be removed. Nothing was
-    /// applied.
+    /// A record refers to a record that does not exist, or the record to be removed is still referred to by another.
+    /// Nothing was applied.
     public static let reference = Code(rawValue: "reference")
     /// The record that was to be updated does not exist. Nothing was applied.
     public static let notFound = Code(rawValue: "notFound")
@@ -124,18 +128,18 @@ public struct TernError: Error, Hashable, Sendable, CustomStringConvertible {
     }
   }
 
-  /// For decisions in code.
+  /// The kind of error. Use it to decide in code how to handle the error.
   public var code: Code { parts.code }
-  /// For people. Do not parse it.
+  /// A description of the error for people to read. Do not parse it.
   public var message: String { parts.message }
 
-  /// The first word of the command's error reply: `BUSYGROUP`, `NOGROUP`, `BUSYKEY`, `NOSCRIPT`, `WRONGTYPE`, or `ERR`
-  /// if it has no other. Nil for Tern's own errors.
+  /// The first word of the command's error reply, such as `BUSYGROUP`, `NOGROUP`, `BUSYKEY`, `NOSCRIPT`, `WRONGTYPE`,
+  /// or the general `ERR`. It is nil for Tern's own errors.
   public var serverCode: String? { parts.serverCode }
   /// The error occurred after the write had run.
   var followsWrite: Bool { parts.followsWrite }
 
-  /// For code that creates such errors itself, in tests for instance.
+  /// Creates an error with a code and a message, for code that throws such errors itself, such as a test.
   public init(_ code: Code, _ message: String, serverCode: String? = nil) {
     parts = Parts(code, message, serverCode, followsWrite: false)
   }
@@ -144,13 +148,13 @@ public struct TernError: Error, Hashable, Sendable, CustomStringConvertible {
     parts = Parts(code, message, serverCode, followsWrite: followsWrite)
   }
 
-  /// The ``message``.
+  /// The error as text, which is its ``message``.
   public var description: String { message }
 
-  /// Whether a failed write may have been applied. False: nothing was applied. True: it may have been applied, and may
-  /// or may not survive. That is the case for ``Code/outcomeUnknown``, and for other errors after a command has
-  /// written: its reply was missing or could not be converted (``KeyspaceCommand/map(_:)``), a script failed after it
-  /// had written, or earlier batches of a change have committed.
+  /// Whether the failed write may have been applied. If false, nothing was applied. If true, the write may have been
+  /// applied, and may or may not survive. It is true for ``Code/outcomeUnknown``, and for other errors that occur after
+  /// a command has written: its reply was missing or could not be converted (``KeyspaceCommand/map(_:)``), a script
+  /// failed after it had written, or earlier batches of a change have committed.
   public var isOutcomeUnknown: Bool { code == .outcomeUnknown || followsWrite }
 
   /// The node's disk fails or replicas are missing, which may pass: a call that is repeated anyway waits for it.
@@ -211,6 +215,6 @@ public struct TernError: Error, Hashable, Sendable, CustomStringConvertible {
 }
 
 extension TernError: LocalizedError {
-  /// The ``message``, also as `localizedDescription`.
+  /// The error's ``message``, which Foundation also returns as `localizedDescription`.
   public var errorDescription: String? { message }
 }

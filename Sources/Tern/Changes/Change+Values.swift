@@ -8,14 +8,14 @@ struct ChangeCoder: Hashable, Sendable {
 }
 
 extension Change {
-  /// The value before the change, decoded by the node's ``ValueCoder``; nil if there was none, or if the change has no
-  /// ``key``.
+  /// Returns the value before the change, decoded by the node's ``ValueCoder``. Returns nil if the key did not exist,
+  /// or if the change has no ``key``.
   ///
-  /// - Throws: as ``newValue(as:)``.
+  /// - Throws: the same errors as ``newValue(as:)``.
   public func oldValue<Value: Decodable>(as type: Value.Type) throws(TernError) -> Value? { try decoded(oldValue) }
 
-  /// The value after the change, decoded by the node's ``ValueCoder``; nil if the key is gone, or if the change has no
-  /// ``key``.
+  /// Returns the value after the change, decoded by the node's ``ValueCoder``. Returns nil if the key no longer exists,
+  /// or if the change has no ``key``.
   ///
   /// - Throws: ``TernError/Code/notConvertible`` if the coder cannot read the value, ``TernError/Code/wrongType`` if
   ///   the key does not hold a string, ``TernError/Code/configuration`` if the feed was opened without `values: true`.

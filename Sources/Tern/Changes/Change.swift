@@ -1,35 +1,38 @@
 internal import TernNode
 
-/// A change of a key, or of a whole database.
+/// One element of a change feed: a change to a key, or to a whole database.
 public struct Change: Sendable, Hashable {
-  /// What has made a change.
+  /// The reason why a key changed.
   public enum Cause: Hashable, Sendable {
-    /// A command, a script or a transaction.
+    /// A command, a script or a transaction made the change.
     case command
-    /// The end of the key's lifetime, or of that of a hash's fields.
+    /// The key expired, or some fields of the hash at the key expired.
     case expiry
-    /// The leader has removed the key to stay below `maxmemory`.
+    /// The leader removed the key to keep its memory use below `maxmemory`.
     case eviction
   }
 
-  /// The position after this change, to continue from; see `TernKeyspace.changes`.
+  /// The position in the log just after this change. Pass it to `TernKeyspace.changes` to resume the feed from here.
   public let position: ChangePosition
-  /// The database that the key lies in, or that the command was sent to.
+  /// The number of the database that holds the key, or that the command was sent to.
   public let database: Int
-  /// Nil if the command changed a whole database (`FLUSHDB`), two (`SWAPDB`), or all (`FLUSHALL`). `RENAME`, and `MOVE`
-  /// to another database, are two changes: one removes the old key, and one adds the new.
+  /// The key that changed. It is nil if the command changed a whole database (`FLUSHDB`), two databases (`SWAPDB`), or
+  /// all of them (`FLUSHALL`). `RENAME`, and `MOVE` to another database, each appear as two changes: the first removes
+  /// the old key, and the second adds the new key.
   public let key: Bytes?
-  /// The command as it stands in the log, with an effect that does not depend on when or where it runs: `SPOP` appears
-  /// as `SREM`, `EXPIRE` as `PEXPIREAT`, and an expired key as `DEL`.
+  /// The name of the command as it is recorded in the log. The log holds a form whose effect does not depend on when or
+  /// where it runs: `SPOP` appears as `SREM`, `EXPIRE` as `PEXPIREAT`, and an expired key as `DEL`.
   public let command: String
-  /// All arguments, including the key.
+  /// All arguments of the logged command, including the key.
   public let arguments: [Bytes]
-  /// Why the key has changed. It is the same on every instance. A redis-server does not mark its expiries and
-  /// evictions, so a node that follows one reports them as ``Cause/command``.
+  /// Why the key changed. Every instance reports the same cause. A redis-server does not mark its expiries and
+  /// evictions, so a node that follows a redis-server reports them as ``Cause/command``.
   public let cause: Cause
-  /// The value before; nil if there was none, or if values were not asked for.
+  /// The key's value before the change. It is nil if the key did not exist, or if the feed was opened without
+  /// `values: true`.
   public internal(set) var oldValue: KeyspaceContent?
-  /// The value afterwards; nil if the key is gone, or if values were not asked for.
+  /// The key's value after the change. It is nil if the key no longer exists, or if the feed was opened without
+  /// `values: true`.
   public internal(set) var newValue: KeyspaceContent?
   var source: ChangeCoder = ChangeCoder()
 }
@@ -46,7 +49,7 @@ public struct ChangePosition: Hashable, Sendable, Codable, LosslessStringConvert
     self.skipped = skipped
   }
 
-  /// Parses a ``description``; nil if the text is not valid.
+  /// Creates a position from the text of its ``description``. Returns nil if the text is not a valid position.
   public init?(_ description: String) {
     let parts = description.split(separator: ":", omittingEmptySubsequences: false)
     guard parts.count == 4, let offset = Int64(parts[1]), let database = Int(parts[2]), let skipped = Int(parts[3]),
@@ -57,12 +60,13 @@ public struct ChangePosition: Hashable, Sendable, Codable, LosslessStringConvert
     self.skipped = skipped
   }
 
-  /// `history:offset:database:seen`.
+  /// The position as text that can be stored and parsed again, in the form `history:offset:database:seen`.
   public var description: String { "\(log.replid):\(log.offset):\(log.database):\(skipped)" }
   /// The number of bytes in the log before this position.
   public var offset: Int64 { log.offset }
 
-  /// Decodes the ``description``. Throws `DecodingError` if it is not valid.
+  /// Decodes a position from a string that holds its ``description``. Throws `DecodingError` if the string is not a
+  /// valid position.
   public init(from decoder: any Decoder) throws {
     let text = try decoder.singleValueContainer().decode(String.self)
     guard let position = ChangePosition(text) else {
@@ -72,7 +76,7 @@ public struct ChangePosition: Hashable, Sendable, Codable, LosslessStringConvert
     self = position
   }
 
-  /// Writes the ``description``.
+  /// Encodes the position as a single string, its ``description``.
   public func encode(to encoder: any Encoder) throws {
     var container = encoder.singleValueContainer()
     try container.encode(description)

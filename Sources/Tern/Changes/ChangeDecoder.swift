@@ -26,7 +26,7 @@ struct ChangeDecoder {
     unitDatabase = start.database
   }
 
-  /// The beginning of a command whose rest has not arrived yet.
+  /// The beginning of a command whose remainder has not arrived yet.
   var bufferedByteCount: Int { parser.bufferedByteCount }
 
   /// - Throws: ``TernError/Code/other`` if the bytes are not commands. No node writes such a log.
@@ -70,16 +70,16 @@ struct ChangeDecoder {
     let keys = EffectKeys.find(name, words.map(\.array), in: table, database)
     guard !keys.changed.isEmpty || keys.isWhole else { return }
     shadow?.prepare(name, keys.all.map { (words[$0.index], $0.database) }, database)
-    func content(_ place: EffectKeys.Place) -> KeyspaceContent? {
-      matches(words[place.index]) ? shadow?.content(words[place.index], place.database) : nil
+    func content(_ location: EffectKeys.Place) -> KeyspaceContent? {
+      matches(words[location.index]) ? shadow?.content(words[location.index], location.database) : nil
     }
     let olds = keys.changed.map(content)
     shadow?.apply(name, words, database)
     if keys.isWhole { unit.append(change(name, words, nil, database, replid)) }
-    for (place, old) in zip(keys.changed, olds) where !words[place.index].starts(with: Receipt.prefix.utf8) {
-      var change = change(name, words, words[place.index], place.database, replid)
+    for (location, old) in zip(keys.changed, olds) where !words[location.index].starts(with: Receipt.prefix.utf8) {
+      var change = change(name, words, words[location.index], location.database, replid)
       change.oldValue = old
-      change.newValue = content(place)
+      change.newValue = content(location)
       unit.append(change)
     }
   }

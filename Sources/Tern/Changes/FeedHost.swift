@@ -88,7 +88,7 @@ struct OpenedFeed: Sendable {
 extension TernError {
   /// - Parameter position: nil for the end of the log
   package init(missingInLog position: LogPosition?) {
-    let place: String = position.map { "\($0.replid):\($0.offset)" } ?? "its own end"
-    self.init(.tooOld, "the log does not contain \(place), or no longer does: start from a snapshot")
+    let wanted: String = position.map { "\($0.replid):\($0.offset)" } ?? "its own end"
+    self.init(.tooOld, "the log does not contain \(wanted), or no longer does: start from a snapshot")
   }
 }

@@ -99,20 +99,20 @@ extension Node {
 
   /// The leader's name for the history of that position: only the leader knows how much it shares with a former one.
   /// Nil if it does not know the name.
-  private func presentName(of place: LogPosition, until end: ContinuousClock.Instant) async throws -> String? {
-    let sight: LeaderPosition
+  private func presentName(of position: LogPosition, until end: ContinuousClock.Instant) async throws -> String? {
+    let leaderStatus: LeaderPosition
     do {
-      sight = try await LeaderPosition(askingFrom: self, within: end - clock.now)
+      leaderStatus = try await LeaderPosition(askingFrom: self, within: end - clock.now)
     } catch let error as TernError
       where error.code == .unavailable || error.code == .notRunning || error.code == .loading
       || NotLeading.isSaid(by: error.message)
     {
       // The caller checks the time that is left, and whether the node still runs.
-      return place.replid
+      return position.replid
     }
-    if let former = sight.former, former.replid == place.replid, place.offset <= former.offset {
-      return sight.position.replid
+    if let former = leaderStatus.former, former.replid == position.replid, position.offset <= former.offset {
+      return leaderStatus.position.replid
     }
-    return place.replid == sight.position.replid ? place.replid : nil
+    return position.replid == leaderStatus.position.replid ? position.replid : nil
   }
 }

@@ -131,35 +131,41 @@ struct DirectAccess {
   let database: TernEngine.Database
   /// Notes all keys; nil if the program does not check their slots. Counting references would cost more than a small
   /// value.
-  private let watching: Unmanaged<KeyTracker>?
-  var watch: KeyTracker? { watching?.takeUnretainedValue() }
+  private let unmanagedTracker: Unmanaged<KeyTracker>?
+  var tracker: KeyTracker? { unmanagedTracker?.takeUnretainedValue() }
 
-  init(_ database: TernEngine.Database, watch: KeyTracker? = nil) {
+  init(_ database: TernEngine.Database, tracker: KeyTracker? = nil) {
     self.database = database
-    watching = watch.map { .passUnretained($0) }
+    unmanagedTracker = tracker.map { .passUnretained($0) }
   }
 
   @inline(__always)
-  private func note(_ key: UnsafeRawBufferPointer) { if watching != nil { tellWatch(key) } }
+  private func note(_ key: UnsafeRawBufferPointer) { if unmanagedTracker != nil { tellTracker(key) } }
 
   @inline(never)
-  private func tellWatch(_ key: UnsafeRawBufferPointer) { watching?._withUnsafeGuaranteedRef { $0.note(key) } }
+  private func tellTracker(_ key: UnsafeRawBufferPointer) {
+    unmanagedTracker?._withUnsafeGuaranteedRef { $0.note(key) }
+  }
 
   /// For a key whose value decides about the result: see `KeyTracker.require`.
   @inline(__always)
-  private func require(_ key: UnsafeRawBufferPointer) throws(TernError) { if watching != nil { try askWatch(key) } }
+  private func require(_ key: UnsafeRawBufferPointer) throws(TernError) {
+    if unmanagedTracker != nil { try askTracker(key) }
+  }
 
   @inline(never)
-  private func askWatch(_ key: UnsafeRawBufferPointer) throws(TernError) { try watch?.require(key) }
+  private func askTracker(_ key: UnsafeRawBufferPointer) throws(TernError) { try tracker?.require(key) }
 
   /// For a key whose former value no longer shows.
   @inline(__always)
-  private func noteOverwritten(_ key: UnsafeRawBufferPointer) { if watching != nil { tellWatch(overwritten: key) } }
+  private func noteOverwritten(_ key: UnsafeRawBufferPointer) {
+    if unmanagedTracker != nil { tellTracker(overwritten: key) }
+  }
 
   @inline(never)
-  private func tellWatch(overwritten key: UnsafeRawBufferPointer) {
-    watch?.note(key)
-    watch?.noteOverwritten(key)
+  private func tellTracker(overwritten key: UnsafeRawBufferPointer) {
+    tracker?.note(key)
+    tracker?.noteOverwritten(key)
   }
 
   @inline(__always)

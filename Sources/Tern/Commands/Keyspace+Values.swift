@@ -1,8 +1,8 @@
-/// The operations that programs use most, by the names that ``Reader``, ``Writer`` and ``Node`` have for them, for code
-/// that is written for a protocol. Each is one command here; those three have ways of their own, which encode nothing
-/// and mean the same.
+/// The most common operations, for code that is written against a protocol. They have the same names and meanings as
+/// the methods of ``Reader``, ``Writer`` and ``Node``. Here each operation runs one command, whereas those three types
+/// have faster versions that encode no command.
 extension KeyspaceReading where Self: ~Copyable {
-  /// The string at `key`, or nil if there is none.
+  /// Returns the string at `key` as a `Value`, or nil if the key does not exist.
   ///
   /// - Throws: ``TernError/Code/notConvertible`` if its bytes cannot be read as `Value`; see also
   ///   <doc:TypedCommands#Errors>.
@@ -12,7 +12,7 @@ extension KeyspaceReading where Self: ~Copyable {
     try command("GET", key).converted(to: type, at: key)
   }
 
-  /// The decoded value at `key`; nil if there is none.
+  /// Returns the decoded value at `key`, or nil if the key does not exist.
   ///
   /// - Throws: ``TernError/Code/notConvertible`` if the keyspace's coder cannot read it; see also
   ///   <doc:TypedCommands#Errors>.
@@ -21,38 +21,39 @@ extension KeyspaceReading where Self: ~Copyable {
     return try coder.value(Value.self, in: bytes, at: key.name)
   }
 
-  /// The value of a field of the hash at `key`, or nil.
+  /// Returns the value of a field of the hash at `key`, or nil if the key or the field does not exist.
   ///
-  /// - Throws: as ``get(_:as:)``.
+  /// - Throws: the errors of ``get(_:as:)``.
   public func hget<Value: KeyspaceValue>(
     _ key: some KeyspaceBytes, field: some KeyspaceBytes, as type: Value.Type = Value.self
   ) throws(TernError) -> Value? {
     try command("HGET", key, field).converted(to: type, at: key)
   }
 
-  /// Whether the set at `key` has a member.
+  /// Returns whether the set at `key` contains `member`.
   ///
-  /// - Throws: see <doc:TypedCommands#Errors>.
+  /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
   public func contains(_ key: some KeyspaceBytes, member: some KeyspaceBytes) throws(TernError) -> Bool {
     try command("SISMEMBER", key, member).asInteger() > 0
   }
 
   /// Whether `key` exists, with any kind of value.
   ///
-  /// - Throws: see <doc:TypedCommands#Errors>.
+  /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
   public func exists(_ key: some KeyspaceBytes) throws(TernError) -> Bool { try command("EXISTS", key).asInteger() > 0 }
 
-  /// The remaining lifetime of `key`: nil if it does not exist, ``Lifetime/unlimited`` if it does not expire.
+  /// Returns the remaining lifetime of `key`: nil if the key does not exist, and ``Lifetime/unlimited`` if it does not
+  /// expire.
   ///
-  /// - Throws: see <doc:TypedCommands#Errors>.
+  /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
   public func lifetime(of key: some KeyspaceBytes) throws(TernError) -> Lifetime? {
     Lifetime(pttlReply: try command("PTTL", key).asInteger())
   }
 }
 
 extension KeyspaceWriting where Self: ~Copyable {
-  /// Sets `key` to `value`, whatever it held, also of another kind. Without `expiresIn` it does not expire. Times are
-  /// in whole milliseconds.
+  /// Sets `key` to `value`, replacing any existing value of any kind. Without `expiresIn`, the key does not expire. The
+  /// lifetime is measured in whole milliseconds.
   ///
   /// - Throws: ``TernError/Code/other`` if `expiresIn` is not positive; see also <doc:TypedCommands#Errors>.
   public func set(_ key: some KeyspaceBytes, _ value: some KeyspaceBytes, expiresIn lifetime: Duration? = nil)
@@ -65,25 +66,27 @@ extension KeyspaceWriting where Self: ~Copyable {
     _ = try command("SET", key, value, "PX", Int(clamping: lifetime.wholeMilliseconds))
   }
 
-  /// Sets `key` to an encoded value.
+  /// Encodes `value` with the keyspace's coder, and stores it at `key`. Without `expiresIn`, the key does not expire.
   ///
-  /// - Throws: ``TernError/Code/notEncodable``; also as ``set(_:_:expiresIn:)``.
+  /// - Throws: ``TernError/Code/notEncodable``; also the errors of ``set(_:_:expiresIn:)``.
   public func set<Value: Encodable>(_ key: Key<Value>, _ value: Value, expiresIn lifetime: Duration? = nil)
     throws(TernError)
   {
     try set(key.name, coder.bytes(of: value), expiresIn: lifetime)
   }
 
-  /// As above, for a type that is also bytes: with a typed ``Key`` it is encoded as any other.
+  /// Encodes `value` with the keyspace's coder, and stores it at `key`. Without `expiresIn`, the key does not expire.
+  /// This overload ensures that a typed ``Key`` uses the coder even for a type that could be stored as plain bytes.
   ///
-  /// - Throws: ``TernError/Code/notEncodable``; also as ``set(_:_:expiresIn:)``.
+  /// - Throws: ``TernError/Code/notEncodable``; also the errors of ``set(_:_:expiresIn:)``.
   public func set<Value: Encodable & KeyspaceBytes>(
     _ key: Key<Value>, _ value: Value, expiresIn lifetime: Duration? = nil
   ) throws(TernError) {
     try set(key.name, coder.bytes(of: value), expiresIn: lifetime)
   }
 
-  /// The decoded value at `key`, whose lifetime becomes `lifetime`; nil if there is none.
+  /// Returns the decoded value at `key`, and makes the key expire after `lifetime`. Returns nil if the key does not
+  /// exist.
   ///
   /// - Throws: ``TernError/Code/notConvertible`` if the keyspace's coder cannot read it; see also
   ///   <doc:TypedCommands#Errors>.
@@ -93,7 +96,7 @@ extension KeyspaceWriting where Self: ~Copyable {
     return try coder.value(Value.self, in: bytes, at: key.name)
   }
 
-  /// Adds `amount` to the integer at `key` (0 if there is none), and returns the sum.
+  /// Adds `amount` to the integer at `key`, and returns the sum. A missing key counts as 0.
   ///
   /// - Throws: ``TernError/Code/notAnInteger`` if the value is not an integer or the sum is out of range; see also
   ///   <doc:TypedCommands#Errors>.
@@ -102,17 +105,18 @@ extension KeyspaceWriting where Self: ~Copyable {
     try command("INCRBY", key, amount).asInteger()
   }
 
-  /// Appends bytes to the string at `key` (empty if there is none), and returns its new length in bytes.
+  /// Appends bytes to the string at `key`, and returns its new length in bytes. A missing key counts as an empty
+  /// string.
   ///
-  /// - Throws: see <doc:TypedCommands#Errors>.
+  /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
   @discardableResult
   public func append(_ key: some KeyspaceBytes, _ value: some KeyspaceBytes) throws(TernError) -> Int {
     try command("APPEND", key, value).asInteger()
   }
 
-  /// Sets one field of the hash at `key`. Returns whether it is new.
+  /// Sets one field of the hash at `key`. Returns whether the field is new.
   ///
-  /// - Throws: see <doc:TypedCommands#Errors>.
+  /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
   @discardableResult
   public func hset(_ key: some KeyspaceBytes, field: some KeyspaceBytes, value: some KeyspaceBytes) throws(TernError)
     -> Bool
@@ -122,7 +126,7 @@ extension KeyspaceWriting where Self: ~Copyable {
 
   /// Sets the score of one member of the sorted set at `key`. Returns whether the member is new.
   ///
-  /// - Throws: see <doc:TypedCommands#Errors>.
+  /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
   @discardableResult
   public func zadd(_ key: some KeyspaceBytes, score: Double, member: some KeyspaceBytes) throws(TernError) -> Bool {
     try command("ZADD", key, score, member).asInteger() > 0
@@ -130,14 +134,14 @@ extension KeyspaceWriting where Self: ~Copyable {
 
   /// Removes `key`. Returns whether it existed.
   ///
-  /// - Throws: see <doc:TypedCommands#Errors>.
+  /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
   @discardableResult
   public func delete(_ key: some KeyspaceBytes) throws(TernError) -> Bool { try command("DEL", key).asInteger() > 0 }
 
-  /// Lets `key` expire after `lifetime`, in whole milliseconds; one that is not positive takes it out at once. Returns
-  /// whether the key was there.
+  /// Makes `key` expire after `lifetime`, in whole milliseconds. A lifetime that is not positive removes the key at
+  /// once. Returns whether the key existed.
   ///
-  /// - Throws: see <doc:TypedCommands#Errors>.
+  /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
   @discardableResult
   public func expire(_ key: some KeyspaceBytes, in lifetime: Duration) throws(TernError) -> Bool {
     try command("PEXPIRE", key, Int(clamping: lifetime.wholeMilliseconds)).asInteger() > 0

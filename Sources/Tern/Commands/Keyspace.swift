@@ -1,23 +1,24 @@
 internal import TernEngine
 
-/// The commands that read. A ``Reader`` and a ``Writer`` inside a closure have them, as do a ``Node`` (each command by
-/// itself), a ``Snapshot``, and the `SimulatedCluster` of the product `TernTesting`. Only this package adds
-/// conformances.
+/// A type that offers the commands that read data. A ``Reader`` and a ``Writer`` offer them inside a closure. So do a
+/// ``Node``, which runs each command on its own, a ``Snapshot``, and the `SimulatedCluster` of the product
+/// `TernTesting`. Only this package adds conformances.
 public protocol KeyspaceReading: ~Copyable {
-  /// Converts values of the program's own types to bytes and back (``Key``).
+  /// The coder that converts values of the program's own types to bytes and back, for a typed ``Key``.
   var coder: any ValueCoder { get }
 
-  /// Runs a command. The typed commands call this.
+  /// Runs an encoded command, and returns its reply. All typed commands are built on this method.
   @_documentation(visibility: internal)
   func execute(_ request: KeyspaceRequest) throws(TernError) -> Reply
 }
 
-/// The commands that read and write. A ``Writer`` inside a closure has them, as do a ``Node`` (each command by itself),
-/// and the `SimulatedCluster` of the product `TernTesting`.
+/// A type that offers the commands that read and write data. A ``Writer`` offers them inside a closure. So do a
+/// ``Node``, which runs each command on its own, and the `SimulatedCluster` of the product `TernTesting`.
 public protocol KeyspaceWriting: KeyspaceReading, ~Copyable {}
 
 extension KeyspaceReading where Self: ~Copyable {
-  /// Runs any command by its words, for instance one that has no method yet: `db.command("OBJECT", "FREQ", key)`.
+  /// Runs any command, given its name and arguments. Use it for a command that has no typed method yet:
+  /// `db.command("OBJECT", "FREQ", key)`.
   ///
   /// - Throws: the command's error reply. Commands about connections (`AUTH`, `SELECT`, `MULTI`, `SUBSCRIBE` …) fail
   ///   with ``TernError/Code/other``, as do commands that write where only reading is possible.
@@ -27,7 +28,7 @@ extension KeyspaceReading where Self: ~Copyable {
   }
 }
 
-/// A command with its arguments, encoded one after the other.
+/// A command and its arguments, encoded as bytes and ready to run.
 public struct KeyspaceRequest: Sendable {
   private(set) var bytes: [UInt8] = []
   private(set) var ends: [Int] = []

@@ -6,8 +6,9 @@
 // type that it expects. If the method has no other overload, a program may also write `let save = tickets.upsert`. The
 // type parameter `Called` is only inferred in a call, so such a reference finds the counterpart.
 //
-// A transaction has the place of its first command. It cannot take its own through `KeyspaceLeading`: requirements have
-// no default arguments, and an `async` extension with them would hide the synchronous methods of a simulated leader.
+// A transaction has the call site of its first command. It cannot get its own call site through `KeyspaceLeading`:
+// requirements have no default arguments, and an `async` extension with them would hide the synchronous methods of a
+// simulated leader.
 
 extension KeyspaceReading where Self: ~Copyable {
   @_documentation(visibility: internal)

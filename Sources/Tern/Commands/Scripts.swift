@@ -8,7 +8,8 @@ extension KeyspaceReading where Self: ~Copyable {
   /// }
   /// ```
   ///
-  /// - Throws: what the script raises; ``TernError/Code/notConvertible`` if the answer means no `Value`.
+  /// - Throws: the error that the script raises; ``TernError/Code/notConvertible`` if the reply cannot be converted to
+  ///   `Value`.
   @_disfavoredOverload
   public func eval<Value: ReplyConvertible>(
     _ script: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [],
@@ -17,9 +18,10 @@ extension KeyspaceReading where Self: ~Copyable {
     try run(KeyspaceCommand(script: "EVAL_RO", script, keys, args, "eval"))
   }
 
-  /// Calls a function that only reads (`no-writes`).
+  /// Calls a function of a Lua library that only reads. The function must have the flag `no-writes`.
   ///
-  /// - Throws: as `eval`.
+  /// - Throws: the error that the function raises; ``TernError/Code/notConvertible`` if the reply cannot be converted
+  ///   to `Value`.
   @_disfavoredOverload
   public func call<Value: ReplyConvertible>(
     function: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [],
@@ -30,15 +32,15 @@ extension KeyspaceReading where Self: ~Copyable {
 }
 
 extension KeyspaceWriting where Self: ~Copyable {
-  /// Runs a Lua script: one transaction, or a part of the closure's.
+  /// Runs a Lua script as one transaction. Inside a closure, the script is part of the closure's transaction.
   ///
   /// ```swift
   /// let stock = try node.eval(
   ///   "return redis.call('DECRBY', KEYS[1], ARGV[1])", keys: ["stock:7"], args: [2], as: Int.self)
   /// ```
   ///
-  /// - Throws: what the script raises: what it wrote before stays, unless the closure that it is a part of throws.
-  ///   ``TernError/Code/notConvertible`` if the answer means no `Value`.
+  /// - Throws: the error that the script raises. The script's earlier writes are kept, unless it runs in a closure and
+  ///   that closure throws. ``TernError/Code/notConvertible`` if the reply cannot be converted to `Value`.
   @discardableResult
   @_disfavoredOverload
   public func eval<Value: ReplyConvertible>(
@@ -48,10 +50,11 @@ extension KeyspaceWriting where Self: ~Copyable {
     try run(.eval(script, keys: keys, args: args))
   }
 
-  /// Calls a function of a library: of ``Node/Configuration/functionLibraries``, or one that was loaded with
-  /// `functionLoad`.
+  /// Calls a function of a Lua library. The library comes from ``Node/Configuration/functionLibraries``, or was loaded
+  /// with `functionLoad`.
   ///
-  /// - Throws: as `eval`.
+  /// - Throws: the error that the function raises. The function's earlier writes are kept, unless it runs in a closure
+  ///   and that closure throws. ``TernError/Code/notConvertible`` if the reply cannot be converted to `Value`.
   @discardableResult
   @_disfavoredOverload
   public func call<Value: ReplyConvertible>(
@@ -65,7 +68,7 @@ extension KeyspaceWriting where Self: ~Copyable {
 extension KeyspaceLeading {
   /// Runs a Lua script on the leader, as one transaction.
   ///
-  /// - Throws: as ``run(_:)``, and what the script raises.
+  /// - Throws: the errors of ``run(_:)``, and the error that the script raises.
   @discardableResult
   @_disfavoredOverload
   public nonisolated(nonsending) func eval<Value: ReplyConvertible>(
@@ -75,9 +78,9 @@ extension KeyspaceLeading {
     try await run(.eval(script, keys: keys, args: args))
   }
 
-  /// Calls a function of a library on the leader.
+  /// Calls a function of a Lua library on the leader.
   ///
-  /// - Throws: as ``run(_:)``, and what the function raises.
+  /// - Throws: the errors of ``run(_:)``, and the error that the function raises.
   @discardableResult
   @_disfavoredOverload
   public nonisolated(nonsending) func call<Value: ReplyConvertible>(
@@ -89,7 +92,7 @@ extension KeyspaceLeading {
 }
 
 extension KeyspaceCommand where Value: ReplyConvertible {
-  /// Runs a Lua script.
+  /// Returns a command that runs a Lua script (`EVAL`), and converts its reply to `Value`.
   @_disfavoredOverload
   public static func eval(
     _ script: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [],
@@ -98,7 +101,7 @@ extension KeyspaceCommand where Value: ReplyConvertible {
     KeyspaceCommand(script: "EVAL", script, keys, args, "eval")
   }
 
-  /// Calls a function of a library.
+  /// Returns a command that calls a function of a Lua library (`FCALL`), and converts its reply to `Value`.
   @_disfavoredOverload
   public static func call(
     function: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [],

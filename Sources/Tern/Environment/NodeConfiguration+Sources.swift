@@ -9,7 +9,8 @@ extension Node.Configuration {
   /// Missing settings keep their defaults. ``Node/init(configuration:logger:)`` reports misspelled names, and settings
   /// that contradict each other.
   ///
-  /// - Parameter environment: the process's own is `ProcessInfo.processInfo.environment`.
+  /// - Parameter environment: the variables to read. For those of this process, pass
+  ///   `ProcessInfo.processInfo.environment`.
   /// - Throws: ``TernError/Code/configuration`` for a value that is not valid.
   public init(environment: [String: String]) throws(TernError) {
     self.init()
@@ -21,7 +22,7 @@ extension Node.Configuration {
     /// <doc:Operating>; with `reader.scoped(to: "tern")` they are below `tern`. Missing settings keep their defaults.
     /// Needs the package trait `Configuration`.
     ///
-    /// - Throws: ``TernError/Code/configuration`` for a value that means nothing.
+    /// - Throws: ``TernError/Code/configuration`` for a value that is not valid.
     public init(reader: ConfigReader) throws(TernError) {
       self.init()
       try take(ReaderSettings(reader: reader))
@@ -32,7 +33,7 @@ extension Node.Configuration {
     var values: SettingValues = SettingValues(source)
     port = try values.port(.port)
     addresses = values.list(.addresses)
-    unixSocket = try values.place(.unixSocket)
+    unixSocket = try values.path(.unixSocket)
     try takeStorage(&values)
     replicaOf = try values.parsed(.replicaOf, as: "host:port") { ServerAddress(splitting: $0) }.map {
       Endpoint(host: $0.host, port: $0.port)
@@ -53,7 +54,7 @@ extension Node.Configuration {
   }
 
   private mutating func takeStorage(_ values: inout SettingValues) throws(TernError) {
-    directory = try values.place(.directory)
+    directory = try values.path(.directory)
     if let directory { directorySource = (name: values.source.name(of: .directory), path: directory) }
     if directory == "" {
       throw values.error(.directory, "is empty. Name a folder, or remove it to keep the data in memory only")
@@ -75,9 +76,9 @@ extension Node.Configuration {
       let finding: String = "The node only writes snapshots, because \(fileName) does not say 'appendonly yes'"
       values.slips.append(SettingSlip(.warn, finding, unless: .fileAgrees(nil)))
     }
-    backup = try values.place(.backup).map { Backup(to: .folder($0)) }
+    backup = try values.path(.backup).map { Backup(to: .folder($0)) }
     if backup?.location.path == "" { values.warn(.backup, "is empty, so there is no backup") }
-    restore = try values.place(.restore).map { Restore(from: .folder($0)) }
+    restore = try values.path(.restore).map { Restore(from: .folder($0)) }
   }
 }
 

@@ -53,7 +53,7 @@ struct SettingValues {
   }
 
   /// A path that the node may create. If it exists as it was typed, it may hold the data, so it is used.
-  mutating func place(_ key: SettingKey) throws(TernError) -> String? {
+  mutating func path(_ key: SettingKey) throws(TernError) -> String? {
     guard let typed: String = source.value(of: key) else { return nil }
     let path: String = Self.cleaned(typed)
     let needsShell: Bool =

@@ -23,17 +23,18 @@ public struct ConsistencyToken: Hashable, Sendable, Codable, LosslessStringConve
     position = HistoryPosition(replid: id, offset: offset)
   }
 
-  /// Nil if the text is not a token.
+  /// Creates a token from the text of its ``description``. Returns nil if the text is not a valid token.
   public init?(_ description: String) {
     let parts = description.split(separator: ":", omittingEmptySubsequences: false)
     guard parts.count == 2, parts[0].utf8.count == 40, let offset = Int64(parts[1]), offset >= 0 else { return nil }
     position = HistoryPosition(replid: String(parts[0]), offset: offset)
   }
 
-  /// `history:offset`.
+  /// The token as text that can be passed to another process and parsed again, in the form `history:offset`.
   public var description: String { "\(position.replid):\(position.offset)" }
 
-  /// Decodes the ``description``. Throws `DecodingError` if it is not valid.
+  /// Decodes a token from a string that holds its ``description``. Throws `DecodingError` if the string is not a valid
+  /// token.
   public init(from decoder: any Decoder) throws {
     let text = try decoder.singleValueContainer().decode(String.self)
     guard let token = ConsistencyToken(text) else {
@@ -43,7 +44,7 @@ public struct ConsistencyToken: Hashable, Sendable, Codable, LosslessStringConve
     self = token
   }
 
-  /// Writes the ``description``.
+  /// Encodes the token as a single string, its ``description``.
   public func encode(to encoder: any Encoder) throws {
     var container = encoder.singleValueContainer()
     try container.encode(description)
@@ -51,8 +52,8 @@ public struct ConsistencyToken: Hashable, Sendable, Codable, LosslessStringConve
 }
 
 extension Node {
-  /// The position of this node's data: everything that it has applied, acknowledged or not. After a local write, the
-  /// token covers it.
+  /// A token for the current position of this node's data. It covers every write that the node has applied,
+  /// acknowledged or not, so a token that is taken after a local write covers that write.
   ///
   /// - Throws: ``TernError/Code/notRunning``, ``TernError/Code/reentrant``.
   public var token: ConsistencyToken {

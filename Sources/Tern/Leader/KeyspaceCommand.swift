@@ -1,7 +1,8 @@
 internal import TernEngine
 
-/// A command with its arguments, and the type of its result: `.incr("visits")`, `.set("name", value: "Ada")`.
-/// A pipeline of a ``TernKeyspace`` takes several of them. The names and labels are those of the methods.
+/// A command with its arguments, and the type of its result: `.incr("visits")`, `.set("name", value: "Ada")`. A
+/// pipeline of a ``TernKeyspace`` takes several commands. They have the same names and labels as the keyspace's
+/// methods.
 public struct KeyspaceCommand<Value>: Sendable {
   package let request: KeyspaceRequest
   /// Throws only `TernError`. The compiler does not infer that for a closure, so it is not declared here.
@@ -36,7 +37,7 @@ public struct KeyspaceCommand<Value>: Sendable {
 }
 
 extension KeyspaceCommand where Value == Reply {
-  /// Any command by its words: `.command("OBJECT", "FREQ", key)`.
+  /// Returns any command, given its name and arguments: `.command("OBJECT", "FREQ", key)`.
   @_disfavoredOverload
   public static func command(_ name: String, _ arguments: any KeyspaceBytes...) -> KeyspaceCommand<Reply> {
     KeyspaceCommand(KeyspaceRequest(name: name, arguments: arguments)) { $0 }
@@ -44,8 +45,8 @@ extension KeyspaceCommand where Value == Reply {
 }
 
 extension KeyspaceCommand {
-  /// The same command with a converted result. `transform` runs once, after the command: an error that it throws undoes
-  /// nothing, and has ``TernError/isOutcomeUnknown`` set if the command writes.
+  /// Returns a command that converts this command's result with `transform`. The closure runs once, after the command.
+  /// An error that it throws undoes nothing, and has ``TernError/isOutcomeUnknown`` set if the command writes.
   public func map<Other>(_ transform: @escaping @Sendable (Value) throws(TernError) -> Other) -> KeyspaceCommand<Other>
   {
     let decode = self.decode

@@ -1,38 +1,42 @@
 internal import TernDrivers
 package import TernEngine
 
-/// Runs commands on the leader of a cluster: a ``Leader``, or its counterpart in the `SimulatedCluster` of the product
-/// `TernTesting`. It has methods for the most used operations. Any other command is `leader.run(.sadd(…))`. Only this
-/// package adds conformances.
+/// A handle that runs commands on the leader of a cluster: a ``Leader``, or its counterpart in the `SimulatedCluster`
+/// of the product `TernTesting`. It has methods for the most common operations. Run any other command as in
+/// `leader.run(.sadd(…))`. Only this package adds conformances.
 public protocol KeyspaceLeading: Sendable {
-  /// Converts values of the program's own types to bytes and back (``Key``).
+  /// The coder that converts values of the program's own types to bytes and back, for a typed ``Key``.
   var coder: any ValueCoder { get }
 
-  /// See ``Leader/run(_:)``.
+  /// Runs one command on the leader, and returns its result. See ``Leader/run(_:)``.
   @discardableResult
   func run<Value>(_ command: KeyspaceCommand<Value>) async throws -> Value
 
-  /// Runs a command of the program. See ``Leader/run(_:)``.
+  /// Runs a custom command on the leader, and returns its result. See ``Leader/run(_:)``.
   @discardableResult
   func run<Command: CustomCommand>(_ command: Command) async throws -> Command.Output
 
-  /// Runs a command of the program at most once. See ``Leader/run(_:once:rememberedFor:)``.
+  /// Runs a custom command at most once for `id`, and remembers its result for `lifetime`. See
+  /// ``Leader/run(_:once:rememberedFor:)``.
   @discardableResult
   func run<Command: CustomCommand>(
     _ command: Command, once id: some KeyspaceBytes, rememberedFor lifetime: Duration
   ) async throws -> Command.Output
 
-  /// See ``Leader/runWithToken(_:)``.
+  /// Runs one command on the leader, and returns its result with a token for the log's position after the command. See
+  /// ``Leader/runWithToken(_:)``.
   @available(*, deprecated, message: "use run(_:), within ConsistencyToken.ofWrites if another instance needs a token")
   func runWithToken<Value>(_ command: KeyspaceCommand<Value>) async throws -> (value: Value, token: ConsistencyToken)
 
-  /// Runs commands as one transaction. See ``Leader``.
+  /// Runs commands on the leader as one transaction, and returns a result for each. A command that fails does not undo
+  /// the others. See ``Leader``.
   @available(*, deprecated, message: "use keyspace.pipelineResults(…), or keyspace.transaction { db in … }")
   func transaction<each Value>(_ commands: repeat KeyspaceCommand<each Value>) async throws -> (
     repeat Result<each Value, TernError>
   )
 
-  /// The same, for any number of commands with one type of result.
+  /// Runs an array of commands on the leader as one transaction, and returns a result for each. A command that fails
+  /// does not undo the others.
   @available(*, deprecated, message: "use keyspace.pipelineResults(…), or keyspace.transaction { db in … }")
   func transaction<Value>(_ commands: [KeyspaceCommand<Value>]) async throws -> [Result<Value, TernError>]
 }

@@ -79,7 +79,7 @@ extension Leader {
     while true {
       try Task.checkCancellation()
       let outcome: LeaderAttempt<Value>
-      switch try await node.whenUnlocked(until: end, { try place(wantsToken: wantsToken) }) {
+      switch try await node.whenUnlocked(until: end, { try findLeader(wantsToken: wantsToken) }) {
       case (.here, _): outcome = try await here(end)
       case (.at(let host, let port), let isRelayed):
         outcome = try await there(Route(address: ServerAddress(host: host, port: port), isRelayed: isRelayed), end)
@@ -92,14 +92,14 @@ extension Leader {
     }
   }
 
-  private func place(wantsToken: Bool) throws(TernError) -> (place: NodeCore.LeaderAddress, isRelayed: Bool) {
+  private func findLeader(wantsToken: Bool) throws(TernError) -> (address: NodeCore.LeaderAddress, isRelayed: Bool) {
     try node.enterCoreTyped(refuses: false) { core in
-      let place = core.leaderPlace
+      let address = core.leaderPlace
       // The position of its log is not final until the first follower connects.
-      if wantsToken, case .at = place, !core.leaderLogs {
+      if wantsToken, case .at = address, !core.leaderLogs {
         return (.unknown("this node is not connected to its leader"), false)
       }
-      return (place, core.relay?.carriesProgram == true)
+      return (address, core.relay?.carriesProgram == true)
     }
   }
 
@@ -133,11 +133,11 @@ extension Leader {
   private func run(_ batch: ForwardedBatch, in engine: Engine) throws -> [Result<Reply, TernError>] {
     // Checks the number.
     _ = try Reader(engine, database, coder: node.coder)
-    return try node.closures.checkingSlots(of: .requests(batch.commands)) { watch in
+    return try node.closures.checkingSlots(of: .requests(batch.commands)) { tracker in
       batch.commands.map { command in
         let changes: Int64 = engine.dirty
         do throws(TernError) {
-          return .success(try command.run(engine, database: database, mayWrite: batch.writes, watch: watch))
+          return .success(try command.run(engine, database: database, mayWrite: batch.writes, tracker: tracker))
         } catch {
           return .failure(error.after(write: engine.dirty != changes))
         }

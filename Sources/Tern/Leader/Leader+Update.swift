@@ -1,13 +1,14 @@
 internal import TernEngine
 
 extension KeyspaceLeading {
-  /// Reads, changes and writes the value at `key` on the leader, from any node; `nil` removes it. The key keeps its
-  /// lifetime. Returns the new value. Stored fields that `Value` does not know survive (<doc:Evolving>).
+  /// Reads, changes and writes the value at `key` on the leader, from any node. Setting the value to `nil` removes the
+  /// key. The key keeps its lifetime. Returns the new value. Stored fields that `Value` does not know are kept
+  /// (<doc:Evolving>).
   ///
-  /// No concurrent write is lost: if the value has changed since it was read, `change` runs again on the new one.
+  /// No concurrent write is lost: if the value has changed since it was read, `change` runs again on the new value.
   ///
   /// - Parameter change: may be called several times, so it must have no side effects.
-  /// - Throws: errors of `change`; as `transaction`.
+  /// - Throws: errors of `change`, and the errors of `transaction`.
   @discardableResult
   public nonisolated(nonsending) func update<Value: Codable>(
     _ key: Key<Value>, _ change: (inout Value?) throws -> Void

@@ -1,38 +1,39 @@
 internal import TernEngine
 
-/// The most used commands, by the names that ``Node`` has for them. A ``Leader`` also has all others, by valkey-swift's
-/// names.
+/// The most common commands, under the names that ``Node`` uses for them. A ``Leader`` also has all other commands,
+/// under the names that valkey-swift uses.
 extension KeyspaceLeading {
-  /// The string at `key`, or nil if there is none.
+  /// Returns the string at `key` as a `Value`, or nil if the key does not exist.
   ///
-  /// - Throws: as ``run(_:)``; ``TernError/Code/notConvertible`` if its bytes cannot be read as `Value`.
+  /// - Throws: the errors of ``run(_:)``; ``TernError/Code/notConvertible`` if its bytes cannot be read as `Value`.
   public func get<Value: KeyspaceValue>(_ key: some KeyspaceBytes, as type: Value.Type = Value.self) async throws
     -> Value?
   {
     try await run(.get(key))?.converted(at: key)
   }
 
-  /// The value of a field of the hash at `key`, or nil.
+  /// Returns the value of a field of the hash at `key`, or nil if the key or the field does not exist.
   public func hget<Value: KeyspaceValue>(
     _ key: some KeyspaceBytes, field: some KeyspaceBytes, as type: Value.Type = Value.self
   ) async throws -> Value? {
     try await run(.hget(key, field: field))?.converted(at: key)
   }
 
-  /// Sets `key` to `value`, whatever it held. Without `expiresIn` it does not expire. Times are in whole milliseconds.
+  /// Sets `key` to `value`, replacing any existing value. Without `expiresIn`, the key does not expire. The lifetime is
+  /// measured in whole milliseconds.
   public func set(_ key: some KeyspaceBytes, _ value: some KeyspaceBytes, expiresIn lifetime: Duration? = nil)
     async throws
   {
     try await run(.set(key, to: value, expiresIn: lifetime))
   }
 
-  /// Adds `amount` to the integer at `key` (0 if there is none), and returns the sum.
+  /// Adds `amount` to the integer at `key`, and returns the sum. A missing key counts as 0.
   @discardableResult
   public func increment(_ key: some KeyspaceBytes, by amount: Int = 1) async throws -> Int {
     try await run(.incrby(key, increment: amount))
   }
 
-  /// Sets one field of the hash at `key`. Returns whether it is new.
+  /// Sets one field of the hash at `key`. Returns whether the field is new.
   @discardableResult
   public func hset(_ key: some KeyspaceBytes, field: some KeyspaceBytes, value: some KeyspaceBytes) async throws -> Bool
   {
@@ -52,24 +53,26 @@ extension KeyspaceLeading {
   /// Whether `key` exists, with any kind of value.
   public func exists(_ key: some KeyspaceBytes) async throws -> Bool { try await run(.exists(keys: [key])) > 0 }
 
-  /// Lets `key` expire after `lifetime`, in whole milliseconds; one that is not positive removes it at once. Returns
-  /// whether the key existed.
+  /// Makes `key` expire after `lifetime`, in whole milliseconds. A lifetime that is not positive removes the key at
+  /// once. Returns whether the key existed.
   @discardableResult
   public func expire(_ key: some KeyspaceBytes, in lifetime: Duration) async throws -> Bool {
     try await run(.pexpire(key, milliseconds: Int(clamping: lifetime.wholeMilliseconds))) > 0
   }
 
-  /// The decoded value at `key`; nil if there is none.
+  /// Returns the decoded value at `key`, or nil if the key does not exist.
   ///
-  /// - Throws: as ``run(_:)``; ``TernError/Code/notConvertible`` if the ``ValueCoder`` cannot read it.
+  /// - Throws: the errors of ``run(_:)``; ``TernError/Code/notConvertible`` if the ``ValueCoder`` cannot read it.
   public nonisolated(nonsending) func get<Value: Decodable>(_ key: Key<Value>) async throws -> Value? {
     guard let bytes = try await run(.get(key)) else { return nil }
     return try coder.value(Value.self, in: bytes, at: key.name)
   }
 
-  /// The decoded value at `key`, whose lifetime becomes `lifetime`; nil if there is none.
+  /// Returns the decoded value at `key`, and makes the key expire after `lifetime`. Returns nil if the key does not
+  /// exist.
   ///
-  /// - Throws: as `get`.
+  /// - Throws: the errors of ``run(_:)``; ``TernError/Code/notConvertible`` if the ``ValueCoder`` cannot read the
+  ///   value.
   public nonisolated(nonsending) func get<Value: Decodable>(_ key: Key<Value>, expiresIn lifetime: Duration)
     async throws -> Value?
   {
@@ -78,9 +81,9 @@ extension KeyspaceLeading {
     return try coder.value(Value.self, in: bytes, at: key.name)
   }
 
-  /// Sets `key` to an encoded value.
+  /// Encodes `value` with the keyspace's coder, and stores it at `key`. Without `expiresIn`, the key does not expire.
   ///
-  /// - Throws: as ``run(_:)``; ``TernError/Code/notEncodable``.
+  /// - Throws: the errors of ``run(_:)``; ``TernError/Code/notEncodable``.
   public nonisolated(nonsending) func set<Value: Encodable>(
     _ key: Key<Value>, _ value: Value, expiresIn lifetime: Duration? = nil
   )
@@ -89,9 +92,10 @@ extension KeyspaceLeading {
     try await set(key.name, coder.bytes(of: value), expiresIn: lifetime)
   }
 
-  /// As above, for a type that is also bytes: with a typed ``Key`` it is encoded as any other.
+  /// Encodes `value` with the keyspace's coder, and stores it at `key`. Without `expiresIn`, the key does not expire.
+  /// This overload ensures that a typed ``Key`` uses the coder even for a type that could be stored as plain bytes.
   ///
-  /// - Throws: ``TernError/Code/notEncodable``; also as ``run(_:)``.
+  /// - Throws: ``TernError/Code/notEncodable``; also the errors of ``run(_:)``.
   public nonisolated(nonsending) func set<Value: Encodable & KeyspaceBytes>(
     _ key: Key<Value>, _ value: Value, expiresIn lifetime: Duration? = nil
   ) async throws {
@@ -112,12 +116,13 @@ extension Bytes {
 }
 
 extension Leader {
-  /// Converts values of the program's own types to bytes: ``Node/Configuration/coder``.
+  /// The coder that converts values of the program's own types to bytes and back. It is set by
+  /// ``Node/Configuration/coder``.
   public var coder: any ValueCoder { node.coder }
 
-  /// The decoded value at `key`; nil if there is none.
+  /// Returns the decoded value at `key`, or nil if the key does not exist.
   ///
-  /// - Throws: as ``run(_:)``; ``TernError/Code/notConvertible`` if the ``coder`` cannot read it.
+  /// - Throws: the errors of ``run(_:)``; ``TernError/Code/notConvertible`` if the ``coder`` cannot read it.
   public nonisolated(nonsending) func get<Value: Decodable>(_ key: Key<Value>) async throws -> Value? {
     // This repeats the method of `KeyspaceLeading`, as the compiler would otherwise prefer the plain `GET`, which only
     // a leader has as a method.
@@ -127,7 +132,8 @@ extension Leader {
 }
 
 extension KeyspaceCommand where Value == Void {
-  /// Sets `key` to `value`, whatever it held. Without `expiresIn` it does not expire. Times are in whole milliseconds.
+  /// Returns a command that sets `key` to `value`, replacing any existing value. Without `expiresIn`, the key does not
+  /// expire. The lifetime is measured in whole milliseconds.
   @_disfavoredOverload
   public static func set(
     _ key: some KeyspaceBytes, to value: some KeyspaceBytes, expiresIn lifetime: Duration? = nil
@@ -136,9 +142,9 @@ extension KeyspaceCommand where Value == Void {
     return KeyspaceCommand(KeyspaceRequest("SET").value(key).value(value).part(milliseconds, after: "PX")) { _ in }
   }
 
-  /// Sets `key` to an encoded value. It is encoded by this call.
+  /// Returns a command that sets `key` to the encoded `value`. The value is encoded now, not when the command runs.
   ///
-  /// - Parameter coder: ``Leader/coder``, or the coder of those who read the key.
+  /// - Parameter coder: ``Leader/coder``, or whichever coder the readers of the key use.
   /// - Throws: ``TernError/Code/notEncodable``.
   @_disfavoredOverload
   public static func set<Content: Encodable>(

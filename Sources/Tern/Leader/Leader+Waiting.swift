@@ -33,14 +33,14 @@ extension Leader {
     try await command.resolveIDs(on: self)
     if let reply: Reply = try await takeIfReady(command) { return reply }
 
-    let place: WaiterQueues.Place = node.waiters.lines.join(command.line)
-    defer { node.waiters.lines.leave(place) }
-    try await pause(place.turn, until: end)
+    let waiter: WaiterQueues.Waiter = node.waiters.queues.join(command.queueKey)
+    defer { node.waiters.queues.leave(waiter) }
+    try await pause(waiter.becameFirst, until: end)
     while node.clock.now < end {
       let signal: WakeSignal = WakeSignal()
-      // The watch comes first, so that no change after the check is missed.
-      let watch: Int64 = try await node.whenUnlocked { try self.watch(command, signal) }
-      defer { endWatch(watch) }
+      // The listener is added first, so that no change after the check is missed.
+      let listener: Int64 = try await node.whenUnlocked { try self.listen(command, signal) }
+      defer { stopListening(listener) }
       if let reply: Reply = try await takeIfReady(command) { return reply }
       try await pause(signal, until: min(end, node.clock.after(Self.recheckInterval)))
     }
@@ -78,7 +78,7 @@ extension Leader {
 
   /// Sets the signal when a key of the command changes, or this node's role does. Returns the id of the session that
   /// waits.
-  private func watch(_ command: WaitingCommand, _ signal: WakeSignal) throws(TernError) -> Int64 {
+  private func listen(_ command: WaitingCommand, _ signal: WakeSignal) throws(TernError) -> Int64 {
     try node.enterCoreTyped(refuses: false) { (core) throws(TernError) in
       let engine: Engine = core.engine
       let keyspace: Database = try Reader(engine, database, coder: coder).database
@@ -93,7 +93,7 @@ extension Leader {
     }
   }
 
-  private func endWatch(_ id: Int64) {
+  private func stopListening(_ id: Int64) {
     node.host.soon { core in
       if let session: Session = core.engine.sessions[id] { core.closeSession(session, now: core.now) }
     }

@@ -2,31 +2,30 @@ internal import TernDrivers
 internal import TernEngine
 internal import TernNode
 
-/// Runs commands on the leader of a cluster. If this node leads, it runs them itself. Otherwise it sends them to the
-/// leader, over a connection that all callers share. ``Node/leader`` returns one, at no cost.
+/// A handle that runs commands on the leader of a cluster. If this node leads, it runs the commands itself. Otherwise
+/// it sends them to the leader, over a connection that all callers share. ``Node/leader`` returns a handle at no cost.
 ///
 /// New code uses ``TernKeyspace`` instead, which has the same guarantees.
 ///
-/// Results and errors are those of the leader. A call is tried until ``limit`` is over, so a failover is a pause and
-/// not an error. A write is applied once, also if its reply is lost, and returns when this instance shows it: see
-/// <doc:AnyNode>.
-/// Reads are linearizable where writes wait for a
-/// quorum (`tern-durability quorum`). Otherwise they return the primary's latest data.
+/// Results and errors are those of the leader. A call is retried until ``limit`` has passed, so a failover causes a
+/// pause and not an error. A write is applied once, even if its reply is lost, and returns when it is visible on this
+/// instance: see <doc:AnyNode>. Reads are linearizable if writes wait for a quorum (`tern-durability quorum`).
+/// Otherwise they return the primary's latest data.
 ///
 /// Swift closures cannot be sent: ``Node/write(database:fileID:line:_:)-q74t`` on a node that does not lead throws
 /// ``TernError/Code/readOnly``, with a message that names the leader. For changes that must happen together or not at
 /// all, use `node.transaction`.
 ///
-/// After a mirror's switch, the calls on database 0 go to its target, as those of a ``RedisClusterKeyspace`` do: see
-/// <doc:Growing>.
+/// After a mirror has switched over, calls on database 0 go to the mirror's target, and behave like those of a
+/// ``RedisClusterKeyspace``: see <doc:Growing>.
 public struct Leader: Sendable {
   let node: Node
-  /// The number of the database.
+  /// The number of the database on which this handle's commands run.
   public let database: Int
-  /// How long a call may take, including the wait for a leader and further attempts.
+  /// How long a call may take, including the wait for a leader and any retries.
   public let limit: Duration
-  /// How durable a write must be before a call returns; nil: as the leader is configured (by a quorum in a cluster that
-  /// has one, otherwise only applied).
+  /// How durable a write must be before a call returns. If nil, the leader's configuration decides: a write waits for
+  /// the quorum in a cluster that has one, and otherwise returns as soon as it is applied.
   public let durability: Node.Durability?
   /// After a mirror's switch, calls go to its target.
   var followsSwitch: Bool = true
@@ -44,10 +43,10 @@ public struct Leader: Sendable {
   public func run<Value>(_ command: KeyspaceCommand<Value>) async throws -> Value {
     // The attributes keep each typed method from getting its own copy, which would add a sixth to this module's code.
     noteObstacles(of: [command.request])
-    let place: CallSiteHandle = node.places.place(of: command.request)
+    let callSite: CallSiteHandle = node.callSites.handle(of: command.request)
     let began: Int = CallSiteHandle.now
-    place.add(1, to: .calls)
-    defer { withExtendedLifetime(node) { place.noteEnd(since: began, running: 0) } }
+    callSite.add(1, to: .calls)
+    defer { withExtendedLifetime(node) { callSite.noteEnd(since: began, running: 0) } }
     return try await following {
       if command.request.isSearch { return try command.result(of: try await search(command.request)) }
       return try decoded(command, try await perform(ForwardedBatch([command.request], node)).replies.first).get()
@@ -56,8 +55,9 @@ public struct Leader: Sendable {
     }
   }
 
-  /// As ``run(_:)``, and also returns the position in the leader's log after the command. With
-  /// ``ReadConsistency/after(_:)`` any node shows what was written.
+  /// Runs one command on the leader, and returns its result with a token for the log's position after the command. A
+  /// read with ``ReadConsistency/after(_:)`` and that token sees the write on any node. The errors are those of
+  /// ``run(_:)``.
   @available(*, deprecated, message: "use run(_:), within ConsistencyToken.ofWrites if another instance needs a token")
   public func runWithToken<Value>(_ command: KeyspaceCommand<Value>) async throws -> (
     value: Value, token: ConsistencyToken
@@ -83,7 +83,7 @@ public struct Leader: Sendable {
   /// command that fails does not undo the others: each has its own result. If a command is malformed, none of them
   /// runs. For changes that must happen together or not at all, such as a transfer of money, use `node.transaction`.
   ///
-  /// - Throws: as ``run(_:)``, except for errors of the commands themselves.
+  /// - Throws: the errors of ``run(_:)``, except for errors of the commands themselves.
   @available(*, deprecated, message: "use keyspace.pipelineResults(…), or keyspace.transaction { db in … }")
   public func transaction<each Value>(
     _ commands: repeat KeyspaceCommand<each Value>
@@ -97,7 +97,8 @@ public struct Leader: Sendable {
     return (repeat next(each commands))
   }
 
-  /// The same, for any number of commands with one type of result.
+  /// Runs an array of commands on the leader as one transaction (`MULTI`, `EXEC`), and returns a result for each. As in
+  /// Redis, a command that fails does not undo the others. If a command is malformed, none of them runs.
   @available(*, deprecated, message: "use keyspace.pipelineResults(…), or keyspace.transaction { db in … }")
   public func transaction<Value>(_ commands: [KeyspaceCommand<Value>]) async throws -> [Result<Value, TernError>] {
     guard !commands.isEmpty else { return [] }
@@ -123,10 +124,11 @@ public struct Leader: Sendable {
 }
 
 extension Node {
-  /// The leader of this node's cluster, or this node's primary, or this node itself. Uses database 0.
+  /// A handle that runs commands on database 0 of the leader. That is the leader of this node's cluster, or this node's
+  /// primary, or this node itself.
   public var leader: Leader { Leader(node: self, database: 0, limit: leaderTimeout, durability: nil) }
 
-  /// The leader, with another database, time limit or durability.
+  /// Returns a handle that runs commands on the leader, with the given database, time limit and durability.
   ///
   /// - Parameters:
   ///   - database: the number of the database. On a follower each database has a connection of its own, which all tasks

@@ -1,37 +1,37 @@
 internal import Synchronization
 
-/// Tasks that wait for the same elements, in order of arrival. Only the first of a line asks the leader, so that one
-/// new element does not cause a request from each task.
+/// Tasks that wait for the same elements, in order of arrival. Only the first task in a queue asks the leader, so that
+/// one new element does not cause a request from each task.
 final class WaiterQueues: Sendable {
-  /// A task's place. Its signal is set when it is the first.
-  final class Place: Sendable {
-    fileprivate let line: [Bytes]?
-    let turn: WakeSignal = WakeSignal()
+  /// A task in a queue. Its signal is set when the task reaches the front of the queue.
+  final class Waiter: Sendable {
+    fileprivate let queueKey: [Bytes]?
+    let becameFirst: WakeSignal = WakeSignal()
 
-    fileprivate init(_ line: [Bytes]?) { self.line = line }
+    fileprivate init(_ queueKey: [Bytes]?) { self.queueKey = queueKey }
   }
 
-  private let lines: Mutex<[[Bytes]: [Place]]> = Mutex([:])
+  private let queues: Mutex<[[Bytes]: [Waiter]]> = Mutex([:])
 
-  /// - Parameter line: nil for a task that competes with nobody
-  func join(_ line: [Bytes]?) -> Place {
-    let place: Place = Place(line)
-    let isFirst: Bool = lines.withLock { lines in
-      guard let line else { return true }
-      lines[line, default: []].append(place)
-      return lines[line]?.count == 1
+  /// - Parameter queueKey: nil for a task that competes with nobody
+  func join(_ queueKey: [Bytes]?) -> Waiter {
+    let waiter: Waiter = Waiter(queueKey)
+    let isFirst: Bool = queues.withLock { queues in
+      guard let queueKey else { return true }
+      queues[queueKey, default: []].append(waiter)
+      return queues[queueKey]?.count == 1
     }
-    if isFirst { place.turn.set() }
-    return place
+    if isFirst { waiter.becameFirst.set() }
+    return waiter
   }
 
-  func leave(_ place: Place) {
-    guard let line: [Bytes] = place.line else { return }
-    let first: Place? = lines.withLock { lines in
-      lines[line]?.removeAll { $0 === place }
-      if lines[line]?.isEmpty == true { lines[line] = nil }
-      return lines[line]?.first
+  func leave(_ waiter: Waiter) {
+    guard let queueKey: [Bytes] = waiter.queueKey else { return }
+    let first: Waiter? = queues.withLock { queues in
+      queues[queueKey]?.removeAll { $0 === waiter }
+      if queues[queueKey]?.isEmpty == true { queues[queueKey] = nil }
+      return queues[queueKey]?.first
     }
-    first?.turn.set()
+    first?.becameFirst.set()
   }
 }

@@ -9,8 +9,9 @@ struct WaitingCommand {
   let type: ValueType
   /// Nil: for ever.
   let timeout: Duration?
-  /// Commands with the same line compete for the same elements. Nil for XREAD, which takes nothing.
-  let line: [Bytes]?
+  /// Identifies the queue in which the command waits. Commands in one queue compete for the same elements. It is nil
+  /// for XREAD, which removes nothing.
+  let queueKey: [Bytes]?
   private var group: Bytes?
   /// XREADGROUP's CLAIM, in milliseconds.
   private var minIdleTime: Bytes?
@@ -47,7 +48,7 @@ struct WaitingCommand {
     keyRange = keys.start..<keys.end
     timeout =
       number == 0 ? nil : .seconds(min(type == .stream ? number / 1000 : number, Duration.longest / .seconds(1)))
-    line = name == "XREAD" ? nil : [Bytes(name), group ?? "", minIdleTime ?? ""] + words[keyRange]
+    queueKey = name == "XREAD" ? nil : [Bytes(name), group ?? "", minIdleTime ?? ""] + words[keyRange]
   }
 
   var keys: ArraySlice<Bytes> { words[keyRange] }

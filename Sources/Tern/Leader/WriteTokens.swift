@@ -2,15 +2,16 @@ internal import Synchronization
 internal import TernNode
 
 extension ConsistencyToken {
-  /// Runs `body`, and returns a token that covers what it and its child tasks have written: records, transactions,
-  /// jobs, and everything else that goes through ``Node/leader``. The token is nil if nothing was written.
+  /// Runs `body`, and returns its result with a token that covers the writes of `body` and its child tasks: records,
+  /// transactions, jobs, and everything else that goes through ``Node/leader``. The token is nil if nothing was
+  /// written.
   ///
   /// ```swift
   /// let (_, token) = try await ConsistencyToken.ofWrites { try await tickets.delete(7) }
   /// ```
   ///
-  /// With ``ReadConsistency/after(_:)``, every instance of the same cluster then shows these writes, without asking the
-  /// leader.
+  /// A read with ``ReadConsistency/after(_:)`` and the token sees these writes on every instance of the same cluster,
+  /// without asking the leader.
   public nonisolated(nonsending) static func ofWrites<Value>(
     _ body: nonisolated(nonsending) () async throws -> Value
   ) async rethrows -> (value: Value, token: ConsistencyToken?) {

@@ -1,4 +1,4 @@
-/// Turns a node's changing place in its cluster into a few log lines, without I/O.
+/// Turns a node's changing situation in its cluster into a few log lines, without I/O.
 ///
 /// Elections and restarts are routine, so a missing leader or voter is a warning only if it lasts.
 package struct ClusterNarrator: Sendable {

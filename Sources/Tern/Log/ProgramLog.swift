@@ -36,24 +36,24 @@ final class ProgramLog: LogSink {
     write(LogRelevance.level(level, role, text), role, text)
   }
 
-  /// Reports the start of a node, and then its place in the cluster until it stops.
+  /// Reports the start of a node, and then its situation in the cluster until it stops.
   func follow(_ host: NodeHost) {
     let settings: TernNode.Configuration = host.withCore { $0.configuration }
     let port: String = host.listeners.boundPort.map { "on port \($0)" } ?? "without a port"
     let storage: String = settings.keepsData ? settings.dataDirectory : "memory only"
     say(.info("Started \(port), with its data in \(storage)"), of: host)
     let narrator: ClusterNarrator = ClusterNarrator(isMember: settings.isMember)
-    host.onMainLoop { self.watch(host, narrator) }
+    host.onMainLoop { self.monitor(host, narrator) }
   }
 
-  private func watch(_ host: NodeHost, _ former: ClusterNarrator) {
+  private func monitor(_ host: NodeHost, _ former: ClusterNarrator) {
     guard host.isServing else { return }
     var narrator: ClusterNarrator = former
     let failure: String? = linkFailure.withLock { $0 }
     let situation: ClusterNarrator.Situation = host.withCore { Self.situation(of: $0, linkFailure: failure) }
     if case .working = situation { linkFailure.withLock { $0 = nil } }
     for line in narrator.observe(situation, now: host.clock.monotonicNanoseconds() / 1_000_000) { say(line, of: host) }
-    host.onMainLoop(inMilliseconds: Self.periodMilliseconds) { [narrator] in self.watch(host, narrator) }
+    host.onMainLoop(inMilliseconds: Self.periodMilliseconds) { [narrator] in self.monitor(host, narrator) }
   }
 
   private static func situation(of core: NodeCore, linkFailure: String?) -> ClusterNarrator.Situation {

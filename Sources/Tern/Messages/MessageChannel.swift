@@ -1,19 +1,19 @@
 internal import TernEngine
 
-/// A channel of publish and subscribe, with the type of its messages: `let orders: MessageChannel<Order> = "orders"`.
+/// A publish/subscribe channel, with the type of its messages: `let orders: MessageChannel<Order> = "orders"`.
 ///
 /// A `String` travels as plain text and ``Bytes`` as they are, as redis-cli sends and shows them. The ``ValueCoder``
 /// encodes all other types. See <doc:Messages>.
 public struct MessageChannel<Value>: Hashable, Sendable, ExpressibleByStringInterpolation, CustomStringConvertible {
-  /// The channel's bytes.
+  /// The channel's name, as bytes.
   public var name: Bytes
 
-  /// A channel by its bytes.
+  /// Creates a channel with the given name.
   public init(_ name: some KeyspaceBytes) { self.name = Bytes(name) }
-  /// A channel by its text.
+  /// Creates a channel whose name is a string literal.
   public init(stringLiteral value: String) { name = Bytes(value) }
 
-  /// The name, as ``Bytes`` show it.
+  /// The channel's name as text, formatted like the description of ``Bytes``.
   public var description: String { name.description }
 }
 
@@ -40,7 +40,8 @@ extension ValueCoder {
 }
 
 extension KeyspaceCommand where Value == Int {
-  /// Publishes a message as part of a declared transaction. The result is the number of subscribers on the leader.
+  /// Returns a command that publishes a message, for use in a transaction that is made of commands. Its result is the
+  /// number of subscribers on the leader.
   ///
   /// - Throws: ``TernError/Code/notEncodable``.
   public static func publish<Message: Encodable>(
@@ -53,7 +54,7 @@ extension KeyspaceCommand where Value == Int {
 extension KeyspaceLeading {
   /// Publishes a message on the leader, from where it reaches the subscribers on all nodes.
   ///
-  /// - Throws: as ``Leader/run(_:)``; ``TernError/Code/notEncodable``.
+  /// - Throws: the errors of ``Leader/run(_:)``; ``TernError/Code/notEncodable``.
   public func publish<Value: Encodable>(_ message: Value, to channel: MessageChannel<Value>) async throws {
     try await run(.publish(message, to: channel, coder: coder))
   }
@@ -63,7 +64,7 @@ extension KeyspaceTransacting {
   /// Publishes a message to the subscribers on all nodes. Works on every node, and returns when the message is
   /// committed.
   ///
-  /// - Throws: as ``Leader/run(_:)``; ``TernError/Code/notEncodable``.
+  /// - Throws: the errors of ``Leader/run(_:)``; ``TernError/Code/notEncodable``.
   public func publish<Value: Encodable>(_ message: Value, to channel: MessageChannel<Value>) async throws {
     try await leader().publish(message, to: channel)
   }

@@ -1,40 +1,44 @@
 package import TernNode
 
-/// An element of a ``MessageSubscription``.
+/// An element of a ``MessageSubscription``: a message, or a notice of messages that could not be delivered.
 public enum MessageEvent<Value> {
   /// A committed message, and the channel that it was published to.
   case message(Value, channel: Bytes)
-  /// A message that is not a `Value`. The error has the code ``TernError/Code/notConvertible``, and names the channel.
+  /// A message that could not be decoded as a `Value`. The error has the code ``TernError/Code/notConvertible``, and
+  /// names the channel.
   case unreadable(TernError)
-  /// Messages are missing at this place. `count` is their number if the buffer has overflowed. It is nil after a full
-  /// sync, or a failover without a quorum: any number may be missing then, also none.
+  /// Messages are missing at this point in the sequence. If the buffer overflowed, `count` is the number of dropped
+  /// messages. After a full sync, or a failover without a quorum, `count` is nil: any number of messages may be
+  /// missing, or none.
   case missed(count: Int?)
 }
 
 extension MessageEvent: Sendable where Value: Sendable {}
 extension MessageEvent: Equatable where Value: Equatable {}
 
-/// How much a subscription holds for its consumer. Beyond either limit the oldest messages are dropped, and the
-/// consumer gets ``MessageEvent/missed(count:)`` in their place. The newest message is always kept.
+/// The limits on the unread messages that a subscription holds for its consumer. Beyond either limit the oldest
+/// messages are dropped, and the consumer gets ``MessageEvent/missed(count:)`` instead. The newest message is always
+/// kept.
 public struct MessageBuffer: Hashable, Sendable {
-  /// The number of messages; at least 1.
+  /// The maximum number of buffered messages. It must be at least 1.
   public var messages: Int
-  /// The size of the encoded messages and their channels' names; at least 1.
+  /// The maximum total size of the encoded messages and their channels' names, in bytes. It must be at least 1.
   public var bytes: Int
 
-  /// A buffer with these limits.
+  /// Creates the limits of a buffer. The defaults are 10,000 messages and 16 MiB.
   public init(messages: Int = 10_000, bytes: Int = 16 << 20) { (self.messages, self.bytes) = (messages, bytes) }
 }
 
-/// The messages of channels, in the order in which the leader has committed them. See <doc:Messages>.
+/// An asynchronous sequence of the messages on one or more channels, in the order in which the leader committed them.
+/// See <doc:Messages>.
 ///
 /// The sequence never throws. It ends when its task is cancelled, after ``cancel()``, and after the last committed
 /// message when the node stops. Releasing it unsubscribes, too; until then it keeps its node alive. If several tasks
 /// iterate over one subscription, each element goes to one of them.
 public struct MessageSubscription<Value: Decodable>: AsyncSequence, Sendable {
-  /// Messages, and notices of those that cannot be delivered.
+  /// The type of the sequence's elements: messages, and notices of messages that could not be delivered.
   public typealias Element = MessageEvent<Value>
-  /// Problems are elements, so that they do not end the loop.
+  /// The sequence never throws. It reports problems as elements, so that they do not end the consumer's loop.
   public typealias Failure = Never
 
   private let subscriber: Subscriber
@@ -46,18 +50,20 @@ public struct MessageSubscription<Value: Decodable>: AsyncSequence, Sendable {
   /// Unsubscribes, and discards the messages that have not been read.
   public func cancel() { subscriber.cancel() }
 
-  /// All iterators share the subscription's buffer.
+  /// Creates an iterator over the messages. All iterators share the subscription's buffer, so each element goes to only
+  /// one of them.
   public func makeAsyncIterator() -> AsyncIterator { AsyncIterator(subscriber: subscriber, simulation: simulation) }
 
-  /// Delivers one element after the other.
+  /// An iterator that delivers the elements of a subscription one at a time.
   public struct AsyncIterator: AsyncIteratorProtocol {
     let subscriber: Subscriber
     let simulation: (any RecordHost)?
 
-    /// The next element; nil when the subscription has ended.
+    /// Waits for the next element and returns it. Returns nil after the subscription has ended.
     public mutating func next() async -> MessageEvent<Value>? { event(await subscriber.next(driving: simulation)) }
 
-    /// As ``next()``, isolated to the caller's actor.
+    /// Waits for the next element and returns it, isolated to the caller's actor. Returns nil after the subscription
+    /// has ended.
     public mutating func next(isolation actor: isolated (any Actor)?) async -> MessageEvent<Value>? {
       event(await subscriber.next(driving: simulation))
     }

@@ -3,10 +3,10 @@ internal import TernEngine
 package import TernNode
 
 extension KeyspaceTransacting {
-  /// Subscribes to a channel, on any node. The subscription has every message that is published after this call has
-  /// returned, or reports that it has missed some. It lasts through failovers and full syncs. See <doc:Messages>.
+  /// Subscribes to a channel, on any node. The subscription delivers every message that is published after this call
+  /// has returned, or reports that it has missed some. It survives failovers and full syncs. See <doc:Messages>.
   ///
-  /// A node that is starting, or has no link to its leader, first waits for that, up to
+  /// If the node is still starting, or has no link to its leader, the call first waits for up to
   /// ``Node/Configuration/leaderTimeout``.
   ///
   /// - Throws: ``TernError/Code/notRunning``; ``TernError/Code/configuration`` for a limit below 1 or a channel that
@@ -17,15 +17,16 @@ extension KeyspaceTransacting {
     try await subscribe(toAll: [channel], buffer: buffer)
   }
 
-  /// As ``subscribe(to:buffer:)``, for several channels. Their messages keep their common order.
+  /// Subscribes to several channels at once. Messages arrive in one common order across the channels. The guarantees
+  /// and errors are those of ``subscribe(to:buffer:)``.
   public func subscribe<Value: Decodable>(
     toAll channels: [MessageChannel<Value>], buffer: MessageBuffer = MessageBuffer()
   ) async throws -> MessageSubscription<Value> {
     try await leader().subscribe(toAll: channels, buffer: buffer)
   }
 
-  /// As ``subscribe(to:buffer:)``, for all channels that match a glob, as in `PSUBSCRIBE`: `"orders:*"`, or a
-  /// ``Namespace/pattern``.
+  /// Subscribes to all channels that match a glob pattern, as `PSUBSCRIBE` does: `"orders:*"`, or a
+  /// ``Namespace/pattern``. The guarantees and errors are those of ``subscribe(to:buffer:)``.
   public func subscribe<Value: Decodable>(
     matching pattern: some KeyspaceBytes, as type: Value.Type, buffer: MessageBuffer = MessageBuffer()
   ) async throws -> MessageSubscription<Value> {
@@ -34,7 +35,8 @@ extension KeyspaceTransacting {
 }
 
 extension KeyspaceLeading {
-  /// See ``KeyspaceTransacting/subscribe(to:buffer:)``. On a ``RedisClusterKeyspace``, a lost connection is reported as
+  /// Subscribes to a channel, and returns the sequence of its messages. See
+  /// ``KeyspaceTransacting/subscribe(to:buffer:)``. On a ``RedisClusterKeyspace``, a lost connection is reported as
   /// missed messages.
   public func subscribe<Value: Decodable>(
     to channel: MessageChannel<Value>, buffer: MessageBuffer = MessageBuffer()
@@ -42,15 +44,16 @@ extension KeyspaceLeading {
     try await subscribe(toAll: [channel], buffer: buffer)
   }
 
-  /// See ``KeyspaceTransacting/subscribe(toAll:buffer:)``.
+  /// Subscribes to several channels, and returns one sequence of all their messages. See
+  /// ``KeyspaceTransacting/subscribe(toAll:buffer:)``.
   public func subscribe<Value: Decodable>(
     toAll channels: [MessageChannel<Value>], buffer: MessageBuffer = MessageBuffer()
   ) async throws -> MessageSubscription<Value> {
     try await subscription(to: MessageInbox(channels.map(\.name), isPattern: false, buffer))
   }
 
-  /// See ``KeyspaceTransacting/subscribe(matching:as:buffer:)``. On a Redis Cluster it does not get the channels of a
-  /// ``Partition``.
+  /// Subscribes to all channels that match a glob pattern. See ``KeyspaceTransacting/subscribe(matching:as:buffer:)``.
+  /// On a Redis Cluster, the subscription does not receive messages from the channels of a ``Partition``.
   public func subscribe<Value: Decodable>(
     matching pattern: some KeyspaceBytes, as type: Value.Type, buffer: MessageBuffer = MessageBuffer()
   ) async throws -> MessageSubscription<Value> {

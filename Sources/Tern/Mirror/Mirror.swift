@@ -6,77 +6,79 @@ internal import TernSharding
 internal import TernWire
 
 extension Node {
-  /// A copy of this node's data on a Valkey or Redis server or cluster, which follows every change:
+  /// A continuous copy of this node's data on a Valkey or Redis server or cluster, called the target. Start one with
   /// ``Node/mirror(to:user:password:)``. See <doc:Growing>.
   public struct Mirror: Sendable {
     let node: Node
 
-    /// The mirror's progress.
+    /// The phase that a mirror is in.
     public enum State: String, Hashable, Sendable, CaseIterable {
-      /// This node follows another one. If it becomes the leader, it continues the mirror.
+      /// This node is a follower, so it does not mirror. If it becomes the leader, it continues the mirror.
       case idle
-      /// It looks for the target, and checks what that can hold.
+      /// The mirror is connecting to the target, and checking which data the target can hold.
       case connecting
-      /// It copies all keys.
+      /// The mirror is making its first copy of all keys.
       case copying
-      /// All keys are there, and changes follow.
+      /// The first copy is complete, and the mirror sends each new change to the target.
       case following
-      /// Writes are paused until the target has everything.
+      /// A switch is under way: writes are paused until the target has all data.
       case switching
-      /// Clients are sent to the target.
+      /// The switch is complete: clients are redirected to the target.
       case switched
-      /// The target cannot take the data: ``Status/problem`` says why. It is asked again every few seconds.
+      /// The target cannot take the data, and ``Status/problem`` says why. The mirror tries again every few seconds.
       case refused
     }
 
-    /// How far the mirror is.
+    /// A report on a mirror's progress and problems.
     public struct Status: Hashable, Sendable {
-      /// The present phase.
+      /// The phase that the mirror is currently in.
       public var state: State
-      /// The last thing that went wrong, while it matters.
+      /// A description of the latest problem, or nil if there is none that still matters.
       public var problem: String?
-      /// Keys of the first copy that were sent.
+      /// The number of keys that the first copy has sent so far.
       public var keysCopied: Int
-      /// Keys of the first copy.
+      /// The total number of keys that the first copy has to send.
       public var keysTotal: Int
-      /// How long the first copy will take; nil if it is finished, or if that is not known yet.
+      /// The estimated time until the first copy is complete. It is nil if the copy is finished, or if there is no
+      /// estimate yet.
       public var timeLeft: Duration?
-      /// The bytes of the log that were not read yet.
+      /// The number of bytes in this node's log that the mirror has not read yet.
       public var lagBytes: Int
-      /// Keys that will be copied again: they changed during the first copy, or a server did not take them.
+      /// The number of keys that will be copied again, because they changed during the first copy, or because a server
+      /// did not accept them.
       public var keysWaiting: Int
-      /// Keys that the target refuses.
+      /// The number of keys that the target refuses to store.
       public var keysRefused: Int
-      /// The target, with its replicas, has everything that was written here until now.
+      /// Whether the target and its replicas have everything that has been written to this node so far.
       public var isInStep: Bool
-      /// After a switch: what clients have written to the target is here, but for the last moments, and there is no
-      /// ``dataLoss``. ``Mirror/returnHere(within:holding:acceptingLoss:)`` takes them back.
+      /// Whether ``Mirror/returnHere(within:holding:acceptingLoss:)`` can bring the clients back after a switch. It is
+      /// true if this node has all but the most recent writes to the target, and there is no ``dataLoss``.
       public var canReturn: Bool
-      /// What would go wrong after a switch, such as a call of your program on any instance, or a server of the target
-      /// that evicts keys. ``Mirror/switchOver(within:force:)`` refuses while there are any, unless it is forced. See
-      /// <doc:Growing#Switch>.
+      /// Descriptions of what would go wrong after a switch, such as a call that your program makes on any instance, or
+      /// a server of the target that evicts keys. ``Mirror/switchOver(within:force:)`` refuses to switch while there
+      /// are any, unless it is forced. See <doc:Growing#Switch>.
       public var obstacles: [String]
-      /// After a switch: why the target may have lost data, such as a restart of one of its servers. This node has lost
-      /// the same data, as it follows the target exactly.
+      /// The reason why the target may have lost data since the switch, such as a restart of one of its servers, or nil
+      /// if there is none. This node has then lost the same data, because it follows the target exactly.
       public var dataLoss: String?
-      /// After a switch: the file with this node's data as of the switch, as `PATH on HOST`. It is nil until the file
-      /// is complete, and for a node without a directory. See <doc:Growing#Return>.
+      /// The file that holds this node's data as of the switch, in the form `PATH on HOST`. It is nil until the file is
+      /// complete, and for a node without a directory. See <doc:Growing#Return>.
       public var switchSnapshot: String?
     }
 
-    /// How a switch went.
+    /// A report on a completed switch of the clients to the mirror's target.
     public struct Switch: Hashable, Sendable {
       /// How long writes were paused.
       public var pause: Duration
-      /// The number of this node's keys.
+      /// The number of keys that this node had at the switch.
       public var keys: Int
-      /// How many of them had their values compared: all.
+      /// The number of keys whose values were compared with the target's. All keys are compared, so it equals `keys`.
       public var keysCompared: Int
     }
 
-    /// How far the mirror is.
+    /// The mirror's current progress and problems.
     ///
-    /// - Throws: ``TernError/Code/notRunning`` if the node has none.
+    /// - Throws: ``TernError/Code/notRunning`` if the node has no mirror.
     public var status: Status {
       get throws(TernError) {
         guard let status = node.host.withCore({ $0.mirrorStatus }) else {
@@ -93,15 +95,15 @@ extension Node {
       }
     }
 
-    /// Sends all clients to the target: compares all keys, pauses writes, sends the rest, and from then on answers
-    /// every command with `MOVED`. That survives restarts. ``Node/leader``, collections and subscriptions follow; the
-    /// node's own calls throw ``TernError/Code/moved``.
+    /// Moves all clients to the target. The node compares all keys, pauses writes, sends the remaining changes, and
+    /// from then on answers every command with `MOVED`, even after a restart. ``Node/leader``, collections and
+    /// subscriptions use the target from then on. Calls on the node's own data throw ``TernError/Code/moved``.
     ///
     /// - Parameters:
-    ///   - limit: for all of it. Writes are paused only for the last part. If it is too short for the comparison,
-    ///     another call within a minute continues that.
-    ///   - force: switches despite ``Status/obstacles``. The keys are still compared.
-    /// - Throws: ``TernError/Code/refused``, with the reason: then writes continue here.
+    ///   - limit: the time limit for the whole switch. Writes are paused only for its last part. If the limit is too
+    ///     short for the comparison, another call within a minute continues the comparison.
+    ///   - force: whether to switch despite ``Status/obstacles``. The keys are still compared.
+    /// - Throws: ``TernError/Code/refused``, with the reason. This node then continues to accept writes.
     @discardableResult
     public func switchOver(within limit: Duration = .seconds(30), force: Bool = false) async throws -> Switch {
       try await node.awaitStart()
@@ -117,17 +119,17 @@ extension Node {
       }
     }
 
-    /// Takes the clients back after ``switchOver(within:force:)``, with everything that was written to the target
-    /// since. Then the mirror continues.
+    /// Brings the clients back to this node after ``switchOver(within:force:)``, together with everything that was
+    /// written to the target since the switch. The mirror then resumes copying to the target.
     ///
     /// - Parameters:
-    ///   - limit: for all of it. Writes to the target are paused only for the last part.
-    ///   - hold: for this long afterwards, clients that still write to the target wait. Later writes there are not
-    ///     copied here.
-    ///   - acceptingLoss: returns despite a ``Status/dataLoss``, with the data that the target has now. It is also
-    ///     needed if the ``Status/switchSnapshot`` cannot be written.
+    ///   - limit: the time limit for the whole return. Writes to the target are paused only for its last part.
+    ///   - hold: how long clients that still write to the target are kept waiting after the return. Later writes to the
+    ///     target are not copied to this node.
+    ///   - acceptingLoss: whether to return despite a ``Status/dataLoss``, with the data that the target has now. It is
+    ///     also needed if the ``Status/switchSnapshot`` cannot be written.
     /// - Returns: how long writes were paused.
-    /// - Throws: ``TernError/Code/refused``, with the reason: then clients stay there.
+    /// - Throws: ``TernError/Code/refused``, with the reason. Clients then stay on the target.
     @discardableResult
     public func returnHere(
       within limit: Duration = .seconds(30), holding hold: Duration = .seconds(60), acceptingLoss: Bool = false
@@ -145,10 +147,11 @@ extension Node {
       }
     }
 
-    /// Takes the clients back without the target, because that is lost: with everything that had come from there. Ends
-    /// the mirror.
+    /// Brings the clients back to this node when the target is lost, and ends the mirror. The node keeps all the data
+    /// that it had received from the target.
     ///
-    /// - Throws: ``TernError/Code/refused`` if clients are served here, or on a member that does not lead.
+    /// - Throws: ``TernError/Code/refused`` if this node already serves the clients, or if it is a member that does not
+    ///   lead.
     public func returnWithoutTarget() async throws {
       try await node.awaitStart()
       let outcome = await withCheckedContinuation { continuation in
@@ -167,9 +170,9 @@ extension Node {
     }
   }
 
-  /// Copies all data of this node to a Valkey or Redis server or cluster, and then every change. Call it on all members
-  /// of a cluster: the one that leads does the work, and another continues after a failover. Returns at once; see
-  /// ``Mirror/status``.
+  /// Starts a mirror, which copies all data of this node to a Valkey or Redis server or cluster, and then every change.
+  /// Call it on all members of a cluster: the leader does the work, and the next leader continues after a failover. The
+  /// call returns at once; ``Mirror/status`` shows the progress.
   ///
   /// - Parameters:
   ///   - addresses: `host:port` of the server, or of some servers of the cluster.

@@ -17,7 +17,7 @@ final class Successor: Sendable {
     /// Set while there are subscriptions. A weak reference would make every retain of the node take the runtime's slow
     /// path.
     var node: Node?
-    var isWatching: Bool = false
+    var isMonitoring: Bool = false
   }
 
   private let isOpen: Atomic<Bool> = Atomic(false)
@@ -25,7 +25,7 @@ final class Successor: Sendable {
   private let knowsSwitch: Atomic<Bool> = Atomic(false)
   private let state: Mutex<State> = Mutex(State())
   /// One task at a time asks the leader.
-  private let turns: SlotLocks = SlotLocks()
+  private let reviewLock: SlotLocks = SlotLocks()
 
   var cluster: RedisClusterKeyspace? { isOpen.load(ordering: .acquiring) ? state.withLock { $0.cluster } : nil }
 
@@ -39,13 +39,13 @@ final class Successor: Sendable {
     node.host.withCore { core in
       core.program.onSwitch = { [self] engine in
         engine.derived.changes.noteAll()
-        OwnThreads.shared.run { self.watchForSubscriptions() }
+        OwnThreads.shared.run { self.monitorForSubscriptions() }
       }
     }
   }
 
-  private func watchForSubscriptions() {
-    if let node: Node = state.withLock({ $0.node }) { watch(node) }
+  private func monitorForSubscriptions() {
+    if let node: Node = state.withLock({ $0.node }) { monitor(node) }
   }
 
   /// Asks the leader where the data are, and opens or closes the client.
@@ -54,15 +54,15 @@ final class Successor: Sendable {
   ///   - leader: one that does not follow a switch
   ///   - wasOpen: what the caller has seen. If that has changed, another task has just asked.
   func review(_ leader: Leader, wasOpen: Bool = false) async throws {
-    // Renewals of leases may wait for this turn.
+    // Renewals of leases may wait for this lock.
     try await withTaskExecutorPreference(OwnThreads.shared) {
-      try await turns.exclusively(0, within: leader.limit, on: leader.node.clock) {
-        try await reviewInTurn(leader, wasOpen: wasOpen)
+      try await reviewLock.exclusively(0, within: leader.limit, on: leader.node.clock) {
+        try await reviewExclusively(leader, wasOpen: wasOpen)
       }
     }
   }
 
-  private func reviewInTurn(_ leader: Leader, wasOpen: Bool) async throws {
+  private func reviewExclusively(_ leader: Leader, wasOpen: Bool) async throws {
     guard wasOpen == (cluster != nil) else { return }
     do {
       try await leader.run(.exists(keys: [""]))
@@ -92,7 +92,7 @@ final class Successor: Sendable {
     }
     knowsSwitch.store(node.host.withCore { $0.engine.relocation != nil }, ordering: .relaxed)
     isOpen.store(true, ordering: .releasing)
-    watch(node)
+    monitor(node)
     for inbox in inboxes { try await feed(inbox, from: cluster, reportsGap: true) }
   }
 
@@ -112,8 +112,8 @@ final class Successor: Sendable {
   }
 
   /// Runs as long as the client is open, or subscriptions wait for it.
-  private func watch(_ node: Node) {
-    guard state.withLock({ !exchange(&$0.isWatching, with: true) }) else { return }
+  private func monitor(_ node: Node) {
+    guard state.withLock({ !exchange(&$0.isMonitoring, with: true) }) else { return }
     OwnThreads.start { [self, weak node, clock = node.clock] in
       while await look(at: node) { try? await clock.sleep(for: .milliseconds(20)) }
     }
@@ -128,8 +128,8 @@ final class Successor: Sendable {
     let hasSwitched: Bool = node.host.withCore { $0.engine.relocation != nil }
     if hasSwitched, cluster != nil { knowsSwitch.store(true, ordering: .relaxed) }
     let (isNeeded, isOpen): (Bool, Bool) = state.withLock { state in
-      state.isWatching = state.cluster != nil || hasSwitched && !state.inboxes.isEmpty
-      return (state.isWatching, state.cluster != nil)
+      state.isMonitoring = state.cluster != nil || hasSwitched && !state.inboxes.isEmpty
+      return (state.isMonitoring, state.cluster != nil)
     }
     if isNeeded, hasSwitched != isOpen { try? await review(node.leader(within: .seconds(1)).staying, wasOpen: isOpen) }
     return isNeeded
@@ -145,7 +145,7 @@ final class Successor: Sendable {
       return state.cluster
     }
     if let open { try await feed(inbox, from: open, reportsGap: false) }
-    if leader.node.host.withCore({ $0.engine.relocation != nil }) { watch(leader.node) }
+    if leader.node.host.withCore({ $0.engine.relocation != nil }) { monitor(leader.node) }
   }
 
   func remove(_ inbox: MessageInbox) {

@@ -50,9 +50,9 @@ extension Node {
       return try enter(despite: failure, at: site, body)
     }
     // The lock orders these calls, so they share one lane.
-    let place: CallSiteHandle? = if let site { places.place(site, .write, thread: 0) } else { nil }
-    let began: Int = place?.beginBrief() ?? 0
-    places.locked.pointee = place
+    let callSite: CallSiteHandle? = if let site { callSites.handle(site, .write, thread: 0) } else { nil }
+    let began: Int = callSite?.beginBrief() ?? 0
+    callSites.locked.pointee = callSite
     let result: Result<Value, Failure>
     var undone: CommandError?
     var sync: WriteWait?
@@ -65,14 +65,14 @@ extension Node {
       result = .failure(error)
       core.rollBackTransaction()
     }
-    places.locked.pointee = nil
+    callSites.locked.pointee = nil
     let held = started == 0 ? 0 : closures.time - started
     host.holder.store(0, ordering: .relaxed)
     host.exitCore()
     if began != 0 {
-      place?.endBrief(since: began)
+      callSite?.endBrief(since: began)
     } else if held > SlowCallLog.tickNanosecondsMax {
-      place?.noteRun(nanoseconds: Int(held))
+      callSite?.noteRun(nanoseconds: Int(held))
     }
     if let site { closures.note(held, site) }
     if let undone { throw refusal(undone) }
@@ -216,8 +216,8 @@ extension Node {
     let site = CallSite(fileID, line)
     if let unwaited { unwaited.noteClosure(at: site) }
     try enter(writes: true, isUndoable: isUndoable || closures.slotCheck == .refuse, at: site) { engine in
-      try closures.checkingOwnData("write", site) { watch in
-        let writer = try Writer(engine, database, coder: coder, watch: watch)
+      try closures.checkingOwnData("write", site) { tracker in
+        let writer = try Writer(engine, database, coder: coder, watch: tracker)
         try body(writer)
       }
     }
@@ -257,7 +257,7 @@ extension Node {
 }
 
 extension Node: KeyspaceWriting {
-  /// Runs a command by itself, on database 0.
+  /// Runs an encoded command on database 0, outside any closure, and returns its reply.
   public func execute(_ request: KeyspaceRequest) throws(TernError) -> Reply {
     let writes = request.withViews { host.writes($0) }
     if writes, let unwaited { unwaited.note(command: request.name, at: request.site) }
@@ -283,8 +283,8 @@ extension Node {
   private func executeChecked(_ request: KeyspaceRequest, writes: Bool) throws(TernError) -> Reply {
     do {
       return try enter(writes: writes, isUndoable: closures.slotCheck == .refuse) { engine in
-        try closures.watching(.requests([request]), notes: false) {
-          try request.run(engine, database: 0, mayWrite: true, watch: $0)
+        try closures.tracking(.requests([request]), notes: false) {
+          try request.run(engine, database: 0, mayWrite: true, tracker: $0)
         }
       }
     } catch {
@@ -303,18 +303,18 @@ extension Node {
 }
 
 extension Reader: KeyspaceReading {
-  /// Runs a command of this database.
+  /// Runs an encoded command on this reader's database, and returns its reply.
   public borrowing func execute(_ request: KeyspaceRequest) throws(TernError) -> Reply {
-    if let trace { return try trace.execute(request, database: database.index, direct.watch) }
+    if let trace { return try trace.execute(request, database: database.index, direct.tracker) }
     return try request.run(
-      database.engine, database: database.index, mayWrite: false, watch: direct.watch, inClosure: true)
+      database.engine, database: database.index, mayWrite: false, tracker: direct.tracker, inClosure: true)
   }
 }
 
 extension Writer: KeyspaceWriting {
-  /// Runs a command of this database.
+  /// Runs an encoded command on this writer's database, as part of its transaction, and returns the reply.
   public borrowing func execute(_ request: KeyspaceRequest) throws(TernError) -> Reply {
     try request.run(
-      database.engine, database: database.index, mayWrite: true, watch: reader.direct.watch, inClosure: true)
+      database.engine, database: database.index, mayWrite: true, tracker: reader.direct.tracker, inClosure: true)
   }
 }

@@ -4,29 +4,29 @@ internal import TernNode
 extension Node {
   /// The result of ``Node/compareMembers()``. Members are named by their ``Node/Member/id``.
   public struct DataComparison: Hashable, Sendable, CustomStringConvertible {
-    /// A follower whose data are not the leader's.
+    /// A follower whose data differ from the leader's.
     public struct Difference: Hashable, Sendable {
-      /// Its id.
+      /// The id of the follower whose data differ.
       public let member: String
-      /// Up to eight of the keys that differ, each cut to 100 bytes.
+      /// Up to eight of the keys that differ, each truncated to 100 bytes.
       public let keys: [String]
     }
 
-    /// The leader, and then the members that have the same data. Empty if the comparison has failed.
+    /// The ids of the leader and, after it, of the members that have the same data. Empty if the comparison has failed.
     public let equalMembers: [String]
-    /// The followers that have other data.
+    /// The followers whose data differ from the leader's.
     public let differences: [Difference]
     /// The members that were not compared, such as a voter that is down. ``description`` has the reasons.
     public let skippedMembers: [String]
-    /// One line for people.
+    /// A one-line summary of the comparison, for people to read.
     public let description: String
 
     /// Whether all voters and all connected followers were compared, and have the same data.
     public var allAgree: Bool { differences.isEmpty && skippedMembers.isEmpty }
   }
 
-  /// Has all members of the cluster compare their data at one position of the log, and returns what they have found.
-  /// It works on any instance. The members also do this [by themselves](doc:Durability#Members-compare-their-data).
+  /// Makes all members of the cluster compare their data at one position of the log, and returns their findings. It
+  /// works on any instance. The members also do this [by themselves](doc:Durability#Members-compare-their-data).
   ///
   /// A follower that differs from the leader and a majority copies the leader's data afterwards. Reads and writes go
   /// on meanwhile. Each member uses at most 2 % of a core, so the call takes long if there are many keys. It has no

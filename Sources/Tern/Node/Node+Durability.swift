@@ -6,15 +6,17 @@ internal import TernNode
 extension Node {
   /// How durable a write must be before the call returns.
   public enum Durability: Hashable, Sendable {
-    /// The change is applied. As with Redis, a failover can lose it.
+    /// The call returns as soon as the write is applied. As with Redis, a failover can lose the write.
     case async
-    /// A quorum of the members holds it (`tern-durability quorum`): it survives any failover.
+    /// The call returns when a quorum of the members holds the write (`tern-durability quorum`), so that it survives
+    /// any failover.
     case quorum
-    /// The write is on the disk, in the append only file of the node that applied it, and a quorum holds it where there
-    /// is one. With `appendfsync everysec` that takes up to two seconds. With `appendfsync no` the call is refused.
+    /// The call returns when the write is on disk, in the append-only file of the node that applied it. In a cluster
+    /// with a quorum, the quorum must hold the write as well. With `appendfsync everysec`, this takes up to two
+    /// seconds. With `appendfsync no`, the call is refused.
     case disk
-    /// The node's own setting: ``quorum`` with `tern-durability quorum`, otherwise ``async``. For code that runs on a
-    /// single node as well as in a cluster.
+    /// The node's own setting decides: ``quorum`` with `tern-durability quorum`, otherwise ``async``. Use it in code
+    /// that runs on a single node as well as in a cluster.
     case configured
   }
 
@@ -22,13 +24,14 @@ extension Node {
   package static let noQuorum = TernError(
     .refused, "this node is not in a quorum: use .async or .configured, or give it a cluster")
 
-  /// Writes as `write` does, on the caller's thread, and returns when the write is as durable as asked for.
+  /// Runs `body` as one transaction, on the caller's thread, and returns when its changes are as durable as
+  /// `durability` requires.
   ///
-  /// - Parameter durability: ``Durability/quorum`` needs a node that leads a quorum, ``Durability/disk`` one that
-  ///   appends to a file.
-  /// - Throws: the errors of `write`. ``TernError/Code/refused``: this node cannot promise that, and nothing was
-  ///   applied. ``TernError/Code/outcomeUnknown``: the write was applied here but may not survive, as no quorum held it
-  ///   within `tern-quorum-timeout`, or the disk took longer than ten seconds.
+  /// - Parameter durability: ``Durability/quorum`` needs a node that leads a quorum. ``Durability/disk`` needs a node
+  ///   with an append-only file.
+  /// - Throws: the errors of `write`. ``TernError/Code/refused``: this node cannot provide the durability, and nothing
+  ///   was applied. ``TernError/Code/outcomeUnknown``: the write was applied here but may not survive, because no
+  ///   quorum held it within `tern-quorum-timeout`, or the disk took longer than ten seconds.
   @available(*, deprecated, message: "use transaction(durability:) { db in … }, which also works on a follower")
   @discardableResult
   public nonisolated(nonsending) func write<Value: Sendable>(
@@ -38,8 +41,9 @@ extension Node {
     try await writeHere(database, durability, wantsToken: false, CallSite(fileID, line), body).value
   }
 
-  /// As ``write(database:durability:fileID:line:_:)``, and also returns the log's position after the write. With
-  /// ``ReadConsistency/after(_:)`` any node of the cluster shows what was written.
+  /// Runs `body` as one transaction, waits for `durability`, and returns the result with a token for the log's position
+  /// after the write. A read with ``ReadConsistency/after(_:)`` and that token sees the write on any node of the
+  /// cluster. The errors are those of ``write(database:durability:fileID:line:_:)``.
   @available(
     *, deprecated, message: "use transaction(durability:), within ConsistencyToken.ofWrites if you need the token"
   )
@@ -73,12 +77,13 @@ extension Node {
     }
   }
 
-  /// Reads as ``read(database:fileID:line:_:)`` does, and returns when no failover can undo what was read. Without
-  /// `durability`, a read is local: on a leader it may see writes that are not acknowledged yet, and on a follower it
-  /// may be out of date. ``read(_:within:database:fileID:line:_:)`` works on followers too.
+  /// Runs `body` on one consistent state, and returns when the data that it read are as durable as `durability`
+  /// requires. With a quorum, no failover can undo them then. In contrast, ``read(database:fileID:line:_:)`` is local:
+  /// on a leader it may see writes that are not acknowledged yet, and on a follower it may be out of date.
+  /// ``read(_:within:database:fileID:line:_:)`` works on followers too.
   ///
   /// - Throws: the errors of ``read(database:fileID:line:_:)``; ``TernError/Code/refused`` if this node does not lead a
-  ///   quorum, ``TernError/Code/outcomeUnknown`` if no quorum has confirmed in time that it still does.
+  ///   quorum; ``TernError/Code/outcomeUnknown`` if no quorum has confirmed in time that this node still leads.
   @available(*, deprecated, message: "use keyspace.read { db in … }, with(consistency: .local) instead of .async")
   public nonisolated(nonsending) func read<Value: Sendable>(
     database: Int = 0, durability: Durability, fileID: StaticString = #fileID, line: UInt = #line,

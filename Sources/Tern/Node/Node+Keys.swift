@@ -1,7 +1,7 @@
-/// Single operations, each a transaction of its own, on database 0. All other commands are available too, by
-/// valkey-swift's names (``KeyspaceReading``, ``KeyspaceWriting``).
+/// Single operations on database 0, each of which is a transaction of its own. All other commands are available too,
+/// under the names that valkey-swift uses (``KeyspaceReading``, ``KeyspaceWriting``).
 extension Node {
-  /// See ``Reader/get(_:as:)``.
+  /// Returns the string at `key` as a `Value`, or nil if the key does not exist. See ``Reader/get(_:as:)``.
   @inlinable
   public func get<Value: KeyspaceValue>(_ key: some KeyspaceBytes, as type: Value.Type = Value.self) throws(TernError)
     -> Value?
@@ -9,7 +9,9 @@ extension Node {
     try Search.value(at: key) { (name, take) throws(TernError) in try readString(name, take) }
   }
 
-  /// See ``Reader/withBytes(at:_:)``. Writers wait meanwhile: keep `body` short, and do not call the node in it.
+  /// Calls `body` with the bytes of the string at `key`, without copying them, and returns its result. Returns nil if
+  /// the key does not exist. Writers wait meanwhile, so keep `body` short, and do not call the node in it. See
+  /// ``Reader/withBytes(at:_:)``.
   @inlinable
   public func withBytes<Result>(
     at key: some KeyspaceBytes, _ body: (UnsafeRawBufferPointer) -> Result
@@ -24,7 +26,8 @@ extension Node {
     return result
   }
 
-  /// See ``Reader/hget(_:field:as:)``.
+  /// Returns the value of a field of the hash at `key`, or nil if the key or the field does not exist. See
+  /// ``Reader/hget(_:field:as:)``.
   @inlinable
   public func hget<Value: KeyspaceValue>(
     _ key: some KeyspaceBytes, field: some KeyspaceBytes, as type: Value.Type = Value.self
@@ -34,7 +37,8 @@ extension Node {
     }
   }
 
-  /// See ``Reader/zscore(_:member:)``.
+  /// Returns the score of a member of the sorted set at `key`, or nil if the key or the member does not exist. See
+  /// ``Reader/zscore(_:member:)``.
   @inlinable
   public func zscore(_ key: some KeyspaceBytes, member: some KeyspaceBytes) throws(TernError) -> Double? {
     try key.withKeyspaceBytes { (key) throws(TernError) in
@@ -42,7 +46,7 @@ extension Node {
     }
   }
 
-  /// See ``Reader/contains(_:member:)``.
+  /// Returns whether the set at `key` contains `member`. See ``Reader/contains(_:member:)``.
   @inlinable
   public func contains(_ key: some KeyspaceBytes, member: some KeyspaceBytes) throws(TernError) -> Bool {
     try key.withKeyspaceBytes { (key) throws(TernError) in
@@ -50,7 +54,8 @@ extension Node {
     }
   }
 
-  /// See ``Writer/set(_:_:expiresIn:)-42m5s``.
+  /// Sets `key` to `value`, replacing any existing value. Without `expiresIn`, the key does not expire. See
+  /// ``Writer/set(_:_:expiresIn:)-42m5s``.
   @inlinable
   public func set(
     _ key: some KeyspaceBytes, _ value: some KeyspaceBytes, expiresIn lifetime: Duration? = nil,
@@ -65,7 +70,8 @@ extension Node {
     }
   }
 
-  /// See ``Writer/increment(_:by:)``.
+  /// Adds `amount` to the integer at `key`, and returns the sum. A missing key counts as 0. See
+  /// ``Writer/increment(_:by:)``.
   @discardableResult
   @inlinable
   public func increment(
@@ -78,7 +84,7 @@ extension Node {
     }
   }
 
-  /// See ``Writer/append(_:_:)``.
+  /// Appends bytes to the string at `key`, and returns its new length in bytes. See ``Writer/append(_:_:)``.
   @discardableResult
   @inlinable
   public func append(
@@ -93,7 +99,7 @@ extension Node {
     }
   }
 
-  /// See ``Writer/hset(_:field:value:)``.
+  /// Sets one field of the hash at `key`. Returns whether the field is new. See ``Writer/hset(_:field:value:)``.
   @discardableResult
   @inlinable
   public func hset(
@@ -111,7 +117,8 @@ extension Node {
     }
   }
 
-  /// See ``Writer/zadd(_:score:member:)``.
+  /// Sets the score of one member of the sorted set at `key`. Returns whether the member is new. See
+  /// ``Writer/zadd(_:score:member:)``.
   @discardableResult
   @inlinable
   public func zadd(
@@ -127,7 +134,8 @@ extension Node {
     }
   }
 
-  /// See ``Writer/lpush(_:elements:)``.
+  /// Inserts elements at the head of the list at `key`, one after the other. Returns the list's new length. See
+  /// ``Writer/lpush(_:elements:)``.
   @discardableResult
   @inlinable
   public func lpush(
@@ -141,7 +149,7 @@ extension Node {
     }
   }
 
-  /// See ``Writer/rpush(_:elements:)``.
+  /// Appends elements to the list at `key`. Returns the list's new length. See ``Writer/rpush(_:elements:)``.
   @discardableResult
   @inlinable
   public func rpush(
@@ -155,7 +163,8 @@ extension Node {
     }
   }
 
-  /// See ``Writer/popFirst(_:as:)``.
+  /// Removes and returns the first element of the list at `key`, or nil if there is none. See
+  /// ``Writer/popFirst(_:as:)``.
   @inlinable
   public func popFirst<Value: KeyspaceValue>(
     _ key: some KeyspaceBytes, as type: Value.Type = Value.self, fileID: StaticString = #fileID, line: UInt = #line
@@ -167,7 +176,7 @@ extension Node {
     }
   }
 
-  /// See ``Writer/popLast(_:as:)``.
+  /// Removes and returns the last element of the list at `key`, or nil if there is none. See ``Writer/popLast(_:as:)``.
   @inlinable
   public func popLast<Value: KeyspaceValue>(
     _ key: some KeyspaceBytes, as type: Value.Type = Value.self, fileID: StaticString = #fileID, line: UInt = #line
@@ -179,7 +188,9 @@ extension Node {
     }
   }
 
-  /// `popFirst` as a function value. The other writes have theirs from ``KeyspaceWriting``.
+  /// Removes and returns the first element of the list at `key`, or nil if there is none. This overload has no
+  /// parameters for the caller's file and line, so that the method can be used as a function value. The other writes
+  /// get such an overload from ``KeyspaceWriting``.
   @_disfavoredOverload
   public func popFirst<Value: KeyspaceValue>(
     _ key: some KeyspaceBytes, as type: Value.Type = Value.self
@@ -187,7 +198,8 @@ extension Node {
     try popFirst(key, as: type, fileID: #fileID)
   }
 
-  /// `popLast` as a function value.
+  /// Removes and returns the last element of the list at `key`, or nil if there is none. This overload has no
+  /// parameters for the caller's file and line, so that the method can be used as a function value.
   @_disfavoredOverload
   public func popLast<Value: KeyspaceValue>(
     _ key: some KeyspaceBytes, as type: Value.Type = Value.self
@@ -195,7 +207,7 @@ extension Node {
     try popLast(key, as: type, fileID: #fileID)
   }
 
-  /// See ``Writer/sadd(_:members:)``.
+  /// Adds members to the set at `key`. Returns the number of members that are new. See ``Writer/sadd(_:members:)``.
   @discardableResult
   @inlinable
   public func sadd(
@@ -209,7 +221,7 @@ extension Node {
     }
   }
 
-  /// See ``Writer/delete(_:)``.
+  /// Removes `key`. Returns whether it existed. See ``Writer/delete(_:)``.
   @discardableResult
   @inlinable
   public func delete(
@@ -222,13 +234,14 @@ extension Node {
     }
   }
 
-  /// See ``Reader/exists(_:)``.
+  /// Returns whether `key` exists, with any kind of value. See ``Reader/exists(_:)``.
   @inlinable
   public func exists(_ key: some KeyspaceBytes) throws(TernError) -> Bool {
     try key.withKeyspaceBytes { (key) throws(TernError) in try readExistence(key) }
   }
 
-  /// See ``Writer/expire(_:in:)``.
+  /// Makes `key` expire after `lifetime`. A lifetime that is not positive removes the key at once. Returns whether the
+  /// key existed. See ``Writer/expire(_:in:)``.
   @discardableResult
   @inlinable
   public func expire(
@@ -241,7 +254,7 @@ extension Node {
     }
   }
 
-  /// See ``Writer/persist(_:)``.
+  /// Removes the expiry of `key`. Returns whether the key had an expiry. See ``Writer/persist(_:)``.
   @discardableResult
   @inlinable
   public func persist(
@@ -254,7 +267,8 @@ extension Node {
     }
   }
 
-  /// See ``Reader/lifetime(of:)``.
+  /// Returns the remaining lifetime of `key`: nil if the key does not exist, and ``Lifetime/unlimited`` if it does not
+  /// expire. See ``Reader/lifetime(of:)``.
   @inlinable
   public func lifetime(of key: some KeyspaceBytes) throws -> Lifetime? {
     try key.withKeyspaceBytes { (key) throws(TernError) in
@@ -262,7 +276,7 @@ extension Node {
     }
   }
 
-  /// See ``Reader/count``.
+  /// The number of keys in database 0, including expired keys that have not been removed yet. See ``Reader/count``.
   public var count: Int {
     get throws {
       if closures.obstacles.isOn { closures.obstacles.noteOwnData(method: "count") }

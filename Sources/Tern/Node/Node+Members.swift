@@ -4,19 +4,20 @@ package import TernNode
 internal import TernQuorum
 
 extension Node {
-  /// An instance of the cluster.
+  /// One instance of the cluster, as this node sees it.
   public struct Member: Hashable, Sendable {
-    /// From its directory, or its entry in a fixed list.
+    /// The member's id. It is stored in the member's directory, or is the member's entry in a fixed list of members.
     public let id: String
-    /// Its latest known address.
+    /// The member's latest known address, or nil if none is known.
     public let endpoint: Configuration.Endpoint?
-    /// ``Configuration/Cluster/zone``.
+    /// The member's availability zone, as set by ``Configuration/Cluster/zone``, or nil if it has none.
     public let zone: String?
-    /// Whether it leads.
+    /// Whether the member is the cluster's leader.
     public let isLeader: Bool
-    /// Whether it counts for the quorum. The others are stand-bys, are catching up, or never vote.
+    /// Whether the member counts towards the quorum. A member that does not count is a stand-by, is catching up, or
+    /// never votes.
     public let isVoter: Bool
-    /// Whether it leads or follows now.
+    /// Whether the member is currently working, as the leader or as a follower.
     public let isUp: Bool
   }
 
@@ -27,14 +28,15 @@ extension Node {
     /// Whether this instance has caught up, for a readiness probe. It is also ready while it waits for the other
     /// instances to start, unless it has started empty and knows of a cluster with data.
     public let isReady: Bool
-    /// Whether a deploy may now stop another instance and discard its directory. Unlike ``isReady``, it needs a working
-    /// cluster.
+    /// Whether a deployment may now stop another instance and discard that instance's directory. Unlike ``isReady``,
+    /// this requires a working cluster.
     public let isStrictlyReady: Bool
-    /// The verdict, and then one line for each finding.
+    /// The report as lines of text: the overall result first, and then one line for each finding.
     public let lines: [String]
   }
 
-  /// The instances as this node sees them, the voters first. Empty unless it is in a cluster with a quorum.
+  /// The instances of the cluster as this node sees them, voters first. The array is empty unless the node is in a
+  /// cluster with a quorum.
   ///
   /// - Throws: ``TernError/Code/reentrant``, ``TernError/Code/notRunning``.
   public var members: [Member] {
@@ -43,8 +45,9 @@ extension Node {
 
   /// The state of the cluster as this node sees it, for probes and dashboards.
   ///
-  /// It does not wait for a long script or closure, and returns the state from just before that began. If this is the
-  /// first call, or ``isAlive`` has become false, a node that is busy in that way counts as not ready.
+  /// The property does not wait for a long script or closure. It returns the state from just before the script or
+  /// closure began. On the first call, or once ``isAlive`` has become false, a node that is busy in this way counts as
+  /// not ready.
   ///
   /// - Throws: ``TernError/Code/reentrant``, ``TernError/Code/notRunning``.
   public var health: Health {
@@ -54,8 +57,8 @@ extension Node {
     }
   }
 
-  /// For a liveness probe: false if the node has been unresponsive for five seconds. It never waits, and does not
-  /// depend on other instances.
+  /// Whether the node is responsive, for a liveness probe. It is false if the node has been unresponsive for five
+  /// seconds. Reading it never waits, and does not depend on other instances.
   public var isAlive: Bool { host.effects.ticker.isAlive }
 }
 
@@ -82,29 +85,30 @@ extension Node.Health {
   }
 }
 
-/// Changes of the cluster by hand. With discovery they are rarely needed, as the leader keeps the voters complete.
+/// Manual changes to the cluster. They are rarely needed with discovery, where the leader replaces missing voters
+/// itself.
 extension Leader {
-  /// Makes an instance that follows the leader a voter. With discovery, another voter becomes a stand-by if there are
-  /// too many then.
+  /// Makes a follower a voter. With discovery, another voter becomes a stand-by if there would otherwise be too many
+  /// voters.
   ///
-  /// - Parameter member: its id, or its address as `host:port`.
-  /// - Throws: ``TernError/Code/refused`` with the reason, and as ``run(_:)``.
+  /// - Parameter member: the follower's id, or its address as `host:port`.
+  /// - Throws: ``TernError/Code/refused`` with the reason, and the errors of ``run(_:)``.
   public func addMember(_ member: String) async throws {
     try await order(.add(member.lowercased()), ["MEMBERS", "ADD", member])
   }
 
-  /// Takes a voter's seat away. A leader hands over first. If the instance still runs, it gets no seat again before it
-  /// restarts.
+  /// Removes a member from the voters. If the member is the leader, it hands over its leadership first. If the instance
+  /// is still running, it does not become a voter again until it restarts.
   ///
-  /// - Throws: as ``addMember(_:)``.
+  /// - Throws: the errors of ``addMember(_:)``.
   public func removeMember(_ member: String) async throws {
     try await order(.remove(member.lowercased()), ["MEMBERS", "REMOVE", member])
   }
 
   /// Makes another voter the leader, without losing a write.
   ///
-  /// - Parameter member: nil for any that is up to date.
-  /// - Throws: as ``addMember(_:)``.
+  /// - Parameter member: the voter that is to lead, or nil for any voter that is up to date.
+  /// - Throws: the errors of ``addMember(_:)``.
   public func handOver(to member: String? = nil) async throws {
     try await order(.handOver(to: member?.lowercased()), ["HANDOVER"] + (member.map { [$0] } ?? []))
   }
@@ -144,10 +148,10 @@ extension Leader {
 }
 
 extension Node {
-  /// Says in a few sentences what ``recoverAlone()`` would keep, and what it may lose. Changes nothing.
+  /// Returns a few sentences that say which data ``recoverAlone()`` would keep, and which it may lose. Changes nothing.
   ///
-  /// - Throws: ``TernError/Code/refused`` if this node is not a member of a quorum, if it leads one or follows a
-  ///   leader, or if it is empty and reaches an instance that has data.
+  /// - Throws: ``TernError/Code/refused`` if this node is not a member of a quorum, if it leads or follows a leader, or
+  ///   if it is empty and can reach an instance that has data.
   public func recoveryReport() throws(TernError) -> String {
     try enterCoreTyped(refuses: false) { core throws(TernError) in
       do throws(CommandError) { return try core.status.recoveryReport().joined(separator: "\n") } catch {
@@ -159,7 +163,7 @@ extension Node {
   /// Makes this node the leader and the only member, after the majority of its cluster is lost for good. Acknowledged
   /// writes that only the others had are lost. See <doc:Durability>.
   ///
-  /// - Throws: as ``recoveryReport()``.
+  /// - Throws: the errors of ``recoveryReport()``.
   public func recoverAlone() async throws {
     try await awaitStart()
     let failure: String? = try await withCheckedThrowingContinuation { continuation in

@@ -3,8 +3,9 @@ internal import TernEngine
 internal import TernNode
 
 extension Node {
-  /// A transaction that needs time to decide, or that must not hold the node's lock meanwhile. It reads a snapshot,
-  /// computes asynchronously, and writes only if none of the watched keys has changed. Otherwise it starts again.
+  /// Runs a transaction that needs time to decide, or that must not hold the node's lock while it decides. The call
+  /// reads a snapshot, computes asynchronously, and writes only if none of the watched keys has changed, as with
+  /// Redis's `WATCH`. Otherwise it starts again.
   ///
   /// ```swift
   /// let order = try await node.optimistic(watching: ["stock:\(item)"]) { snapshot in
@@ -22,9 +23,11 @@ extension Node {
   ///   - attempts: how often to try before giving up.
   ///   - compute: may be called several times, so it must have no side effects. Its error ends the call only if the
   ///     watched keys were up to date.
-  ///   - body: as in ``KeyspaceTransacting/transaction(database:within:durability:fileID:line:_:)``. An error undoes
-  ///     the write and ends the call.
-  /// - Throws: ``TernError/Code/conflict`` if all attempts failed, and nothing was written; as `transaction`.
+  ///   - body: writes the result of `compute`, like the closure of
+  ///     ``KeyspaceTransacting/transaction(database:within:durability:fileID:line:_:)``. An error undoes the write and
+  ///     ends the call.
+  /// - Throws: ``TernError/Code/conflict`` if all attempts failed, and nothing was written; the errors of
+  ///   `transaction`.
   public nonisolated(nonsending) func optimistic<Key: KeyspaceBytes, Plan, Value>(
     watching keys: [Key], database: Int = 0, attempts: Int = 16, fileID: StaticString = #fileID, line: UInt = #line,
     compute: nonisolated(nonsending) (Snapshot) async throws -> Plan,
@@ -52,7 +55,7 @@ extension Node {
         var call: ReadCall = reads.begin(.leader, within: nil, ReadTarget(database: database))
         call.requireWholeLog()
         try await reads.finish(&call, on: self) { db in
-          db.direct.watch?.isExempt = true
+          db.direct.tracker?.isExempt = true
           for name in names { _ = db.exists(Bytes(name)) }
         }
         guard try await whenUnlocked({ try reads.withNode { core, _ in core.engine.watches.isBroken(watch) } }) else {
@@ -63,7 +66,7 @@ extension Node {
       try Task.checkCancellation()
       let outcome: Value? = try await transaction(database: database, fileID: fileID, line: line) { db in
         // The watch covers the time until this attempt, and the leader's validation the rest.
-        db.reader.direct.watch?.dependencies = names.map { Bytes($0) }
+        db.reader.direct.tracker?.dependencies = names.map { Bytes($0) }
         return db.database.engine.watches.isBroken(watch) ? nil : .some(try body(db, plan))
       }
       if let outcome { return outcome }

@@ -15,7 +15,7 @@ final class Waiters: Sendable {
   }
   private let state = Mutex(State())
   /// The tasks that wait through `Leader`.
-  let lines: WaiterQueues = WaiterQueues()
+  let queues: WaiterQueues = WaiterQueues()
 
   /// Nil when the node has ended.
   func add(_ end: @escaping @Sendable (TernError) -> Void) -> Int? {

@@ -50,15 +50,15 @@ public final class Node: Service, Sendable {
   let successor: Successor = Successor()
   let reads: NodeReads
   /// Its profile belongs to `reads`.
-  let places: CallSiteTable
-  /// Converts values of the program's own types to bytes: ``Configuration/coder``.
+  let callSites: CallSiteTable
+  /// The coder that converts values of the program's own types to bytes and back. It is set by ``Configuration/coder``.
   public let coder: any ValueCoder
   let leaderTimeout: Duration
   let metricsTask = Mutex<Task<Void, Never>?>(nil)
   private let functionLibraries: [[UInt8]]
   private let metrics: (interval: Duration?, label: String?)
 
-  /// Checks the configuration. Opens nothing yet.
+  /// Creates a node, and checks its configuration. The node opens no port and loads no data until it is started.
   ///
   /// - Throws: ``TernError/Code/configuration`` for a setting that is not valid, ``TernError/Code/storage`` if the
   ///   directory cannot be made.
@@ -94,7 +94,7 @@ public final class Node: Service, Sendable {
     ending = NodeEnding(host: host, ended: ended, waiters: waiters)
     commands = CommandRegistry(host: host, coder: coder, closures: closures)
     let profile = CallProfile(host, closures)
-    places = profile.table
+    callSites = profile.table
     reads = NodeReads(host, commands, closures, profile, limit: configuration.leaderTimeout)
     let retained = Int64(max(0, configuration.changeLogBytes))
     closures.obstacles.setAnnouncer { [host] in host.soon { $0.announceObstacles() } }
@@ -121,8 +121,8 @@ public final class Node: Service, Sendable {
 
   // MARK: lifecycle
 
-  /// Opens the port, loads the data in the directory, and starts to follow the primary if there is one. Blocks until
-  /// the data are loaded, and the collections that were declared before are indexed.
+  /// Starts the node: opens the port, loads the data in the directory, and begins to follow the primary if there is
+  /// one. Blocks until the data are loaded, and the collections that were already declared are indexed.
   ///
   /// - Throws: ``TernError/Code/addressUnavailable``, ``TernError/Code/storage``, or ``TernError/Code/configuration``
   ///   if the certificates, the users or ``Configuration/functionLibraries`` cannot be used: the node is then stopped.
@@ -228,8 +228,9 @@ public final class Node: Service, Sendable {
   /// Announces that the program is about to stop, so that the cluster is safe even if the process is killed before
   /// ``stop()``.
   ///
-  /// The instance becomes unready, and hands over its leadership and its seat. Its job workers and leading tasks begin
-  /// to end. Reads and writes keep working until ``stop()``. The call returns at once, and cannot be undone.
+  /// The instance reports that it is not ready, and hands over its leadership and its vote. Its job workers and leading
+  /// tasks begin to end. Reads and writes keep working until ``stop()``. The call returns at once, and cannot be
+  /// undone.
   ///
   /// ``run()`` calls this on SIGTERM. Call it yourself if something else ends the program, but not inside a C signal
   /// handler.
@@ -239,9 +240,9 @@ public final class Node: Service, Sendable {
   }
 
   /// Stops the node as SHUTDOWN does: gives replicas time to catch up (`shutdown-timeout`), saves according to the
-  /// persistence settings, and closes everything. Blocks until that is done. Inside a closure of the node it returns at
-  /// once, and the node stops after the closure. A second call waits as well. Without ``prepareToStop()``, the cluster
-  /// expects this directory back, as with `tern-keep-seat yes`.
+  /// persistence settings, and closes everything. Blocks until that is done, and so does a second call. Inside a
+  /// closure of the node it returns at once, and the node stops after the closure. Without ``prepareToStop()``, the
+  /// cluster expects the node to restart with the same directory, as with `tern-keep-seat yes`.
   ///
   /// Writes that were already sent get their answer, or throw ``TernError/Code/outcomeUnknown`` if no leader gives it
   /// within four seconds. All other calls throw ``TernError/Code/notRunning``.
@@ -282,7 +283,7 @@ public final class Node: Service, Sendable {
   /// If the program catches SIGTERM with a `ServiceGroup` or a Dispatch source, that signal also calls
   /// ``prepareToStop()``. The node only listens: the program's handling of the signal stays as it is.
   ///
-  /// - Throws: as ``start()``.
+  /// - Throws: the errors of ``start()``.
   public func run() async throws {
     let endObservation: () -> Void = StopNotice.observeTermination { [self] in prepareToStop() }
     defer { endObservation() }
@@ -310,13 +311,13 @@ public final class Node: Service, Sendable {
     try await host.onThread { [self] in stop() }
   }
 
-  /// The open RESP port; nil if there is none.
+  /// The port on which the node currently accepts Redis clients, or nil if it has no open port.
   public var port: Int? { host.listeners.boundPort }
 
   // MARK: data
 
-  /// Reads one consistent state, on this thread. O(1) plus the time of `body`. It uses a snapshot, and so delays no
-  /// writer.
+  /// Runs `body` on one consistent state of this node's data, on the caller's thread, and returns its result. O(1) plus
+  /// the time of `body`. The read uses a snapshot, so it delays no writer.
   ///
   /// - Throws: errors of `body`; ``TernError/Code/loading``, ``TernError/Code/noSuchDatabase``,
   ///   ``TernError/Code/notRunning``, ``TernError/Code/reentrant``.
@@ -329,10 +330,11 @@ public final class Node: Service, Sendable {
     return try Node.result(value)
   }
 
-  /// Writes, on this thread, as one transaction: clients, replicas and the log see all of it or nothing. If `body`
-  /// throws, everything is undone and the log does not grow. That costs a copy of the path to each key that `body`
-  /// changes, and nothing if `body` cannot throw. The call returns when the write is applied here. In a cluster, use
-  /// `transaction` instead, which works on every instance and waits for the quorum.
+  /// Runs `body` as one transaction, on the caller's thread: clients, replicas and the log see all of its changes or
+  /// none. If `body` throws, everything is undone and the log does not grow. Being able to undo costs a copy of the
+  /// path to each key that `body` changes, and nothing if `body` cannot throw. The call returns when the write is
+  /// applied on this node. In a cluster, use `transaction` instead, which works on every instance and waits for the
+  /// quorum.
   ///
   /// - Throws: errors of `body`; ``TernError/Code/readOnly``, ``TernError/Code/refused``, ``TernError/Code/loading``,
   ///   ``TernError/Code/noSuchDatabase``, ``TernError/Code/notRunning``, ``TernError/Code/reentrant``.
@@ -346,7 +348,9 @@ public final class Node: Service, Sendable {
     return try Node.result(value)
   }
 
-  /// As ``write(database:fileID:line:_:)-q74t``, for a closure that cannot throw: undoing it is not prepared for.
+  /// Runs a `body` that cannot throw as one transaction, on the caller's thread, and returns when the write is applied
+  /// on this node. It is cheaper than ``write(database:fileID:line:_:)-q74t``, because the node keeps no copies for
+  /// undoing the changes.
   @inlinable
   @discardableResult
   public func write<Value>(

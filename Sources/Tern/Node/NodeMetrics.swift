@@ -71,8 +71,8 @@ enum NodeMetrics {
 }
 
 extension Node {
-  /// The figures that are sent to swift-metrics, with their current values. Figures that do not apply to this node are
-  /// missing, such as the log's size without a log.
+  /// The current values of the metrics that are sent to swift-metrics, by name. Metrics that do not apply to this node
+  /// are omitted, such as the log's size on a node without a log.
   ///
   /// - Throws: ``TernError/Code/reentrant``, ``TernError/Code/notRunning``.
   public var figures: [String: Double] {

@@ -5,33 +5,34 @@ internal import TernNode
 extension Node {
   /// A node's role in replication.
   public enum Role: String, Hashable, Sendable {
-    /// It takes writes.
+    /// The node accepts writes.
     case primary
-    /// It follows a primary.
+    /// The node follows a primary, and copies its data.
     case replica
   }
 
-  /// The node's place in replication, as far as it knows.
+  /// A node's role and connections in replication, as far as the node knows them.
   public struct Topology: Hashable, Sendable {
     /// Whether the node leads or follows.
     public var role: Role
-    /// The primary that this node follows; nil if it is one.
+    /// The primary that this node follows, or nil if this node is itself a primary.
     public var primary: Configuration.Endpoint?
     /// Whether the node receives its primary's stream. Always true for a primary.
     public var isConnected: Bool
-    /// On a primary: the replicas that receive its stream.
+    /// The replicas that receive this primary's replication stream.
     public var replicas: [Configuration.Endpoint]
   }
 
-  /// The topology now.
+  /// The node's current role and connections in replication.
   ///
   /// - Throws: ``TernError/Code/reentrant``, ``TernError/Code/notRunning``.
   public var topology: Topology {
     get throws(TernError) { try enterCoreTyped(refuses: false) { core in Topology(core) } }
   }
 
-  /// The current topology, and each new one within a tenth of a second. Ends when the node stops. A slow consumer gets
-  /// only the latest value. Empty if called inside a closure of the node.
+  /// A stream that yields the node's current topology, and then each new topology within a tenth of a second. It ends
+  /// when the node stops. A slow consumer gets only the latest value. The stream is empty if it is requested inside a
+  /// closure of the node.
   public var topologies: AsyncStream<Topology> {
     AsyncStream(bufferingPolicy: .bufferingNewest(1)) { continuation in
       // A closure of this node already holds the lock.
@@ -54,7 +55,8 @@ extension Node {
     }
   }
 
-  /// The current role, and each new one.
+  /// A stream that yields the node's current role, and then the new role after each change. It ends when the node
+  /// stops.
   public var roles: AsyncStream<Role> {
     let topologies = self.topologies
     return AsyncStream(bufferingPolicy: .bufferingNewest(16)) { continuation in

@@ -4,27 +4,27 @@ internal import TernIndex
 
 /// Measures one call that may wait, or run several times. Its task uses it, and must end it.
 package final class CallMeter: @unchecked Sendable {
-  let place: CallSiteHandle
+  let callSite: CallSiteHandle
   private let table: CallSiteTable
   private let began: Int = CallSiteHandle.now
   private var runs: Int = 0
   private var running: Int = 0
   private var longestRun: Int = 0
 
-  init(_ place: CallSiteHandle, in table: CallSiteTable) {
-    self.place = place
+  init(_ callSite: CallSiteHandle, in table: CallSiteTable) {
+    self.callSite = callSite
     self.table = table
   }
 
   /// Call this without the node's lock.
   package func end() {
-    place.add(1, to: .calls)
+    callSite.add(1, to: .calls)
     if runs > 1 {
-      place.add(runs - 1, to: .reruns)
-      place.add(running - longestRun, to: .time)
+      callSite.add(runs - 1, to: .reruns)
+      callSite.add(running - longestRun, to: .time)
     }
-    place.noteRun(nanoseconds: longestRun)
-    place.noteEnd(since: began, running: running)
+    callSite.noteRun(nanoseconds: longestRun)
+    callSite.noteEnd(since: began, running: running)
   }
 
   fileprivate func endRun(since start: Int) {
@@ -34,7 +34,7 @@ package final class CallMeter: @unchecked Sendable {
     longestRun = max(longestRun, length)
   }
 
-  fileprivate func holdLock(_ isHeld: Bool) { table.locked.pointee = isHeld ? place : nil }
+  fileprivate func holdLock(_ isHeld: Bool) { table.locked.pointee = isHeld ? callSite : nil }
 }
 
 /// Simulations and Redis Clusters have no meters.
@@ -51,7 +51,7 @@ extension CallMeter? {
     guard let meter: CallMeter = self else { return try body(db) }
     let start: Int = CallSiteHandle.now
     defer { meter.endRun(since: start) }
-    db.trace?.place = meter.place
+    db.trace?.place = meter.callSite
     return try body(db)
   }
 
@@ -69,17 +69,17 @@ extension CallMeter? {
 }
 
 extension CallSiteTable {
-  func meter(_ site: CallSite, _ kind: CallKind) -> CallMeter { CallMeter(place(site, kind), in: self) }
+  func meter(_ site: CallSite, _ kind: CallKind) -> CallMeter { CallMeter(handle(site, kind), in: self) }
 
   /// The row of a named call, such as a pipeline or a custom command. The name is shown, so it must not hold data.
-  func place(at site: CallSite, command name: String) -> CallSiteHandle {
-    place(site, .command, subjectID: name.utf8.reduce(0) { $0 &* 31 &+ UInt($1) }, subject: name)
+  func handle(at site: CallSite, command name: String) -> CallSiteHandle {
+    handle(site, .command, subjectID: name.utf8.reduce(0) { $0 &* 31 &+ UInt($1) }, subject: name)
   }
 
   /// Only the name of a command that the node knows is shown, since any other word may be a value.
-  func place(of request: KeyspaceRequest) -> CallSiteHandle {
+  func handle(of request: KeyspaceRequest) -> CallSiteHandle {
     let name: ArraySlice<UInt8> = request.bytes.prefix(Int(request.ends.first ?? 0))
-    return place(
+    return handle(
       request.site ?? .unknown, .command, subjectID: name.reduce(0) { $0 &* 31 &+ UInt($1) },
       subject: profile.host?.commandTable.find(request.name.lowercased()) == nil ? "" : request.name)
   }
@@ -87,14 +87,14 @@ extension CallSiteTable {
 
 extension RecordCollection {
   @inline(__always)
-  func place(_ kind: CallKind, _ fileID: StaticString, _ line: UInt) -> CallSiteHandle? {
-    places?.place(
+  func callSite(_ kind: CallKind, _ fileID: StaticString, _ line: UInt) -> CallSiteHandle? {
+    places?.handle(
       CallSite(fileID, line), kind, subjectID: UInt(bitPattern: ObjectIdentifier(schema)), subject: schema.layout.name)
   }
 
   package func meter(_ kind: CallKind, _ fileID: StaticString, _ line: UInt) -> CallMeter? {
-    guard let places, let place: CallSiteHandle = place(kind, fileID, line) else { return nil }
-    return CallMeter(place, in: places)
+    guard let places, let callSite: CallSiteHandle = callSite(kind, fileID, line) else { return nil }
+    return CallMeter(callSite, in: places)
   }
 
   /// A whole call that queries this instance's data.

@@ -3,7 +3,8 @@ internal import TernDrivers
 internal import TernEngine
 internal import TernNode
 
-/// What each place in the program's code has asked of one node. It has names from the source, and never keys or values.
+/// What each call site in the program's code has asked of one node. It has names from the source, and never keys or
+/// values.
 ///
 /// The time that a call runs is kept apart from the time that it waits. Otherwise the many victims of one slow closure
 /// would outrank it.
@@ -16,7 +17,7 @@ package final class CallProfile: Sendable {
   nonisolated(unsafe) private(set) weak var host: NodeHost?
   private let closures: SlowCallLog
   private let rows: Mutex<[CallSiteRow]> = Mutex([])
-  /// Counts all further places once the table is full.
+  /// Counts all further call sites once the table is full.
   private let overflow: Atomic<Unmanaged<CallSiteRow>?> = Atomic(nil)
 
   init(_ host: NodeHost, _ closures: SlowCallLog) {
@@ -47,10 +48,10 @@ package final class CallProfile: Sendable {
       let row: CallSiteRow
       if rows.count < CallSiteTable.rowsMax {
         row = CallSiteRow(
-          key, place: site.isInProgram ? "\(site)" : "(no place)", kind: kind, subject: subject, in: self)
+          key, site: site.isInProgram ? "\(site)" : "(no place)", kind: kind, subject: subject, in: self)
         table.publish(row)
       } else {
-        row = CallSiteRow(key, place: "(other places)", kind: nil, subject: "", in: self)
+        row = CallSiteRow(key, site: "(other places)", kind: nil, subject: "", in: self)
         overflow.store(.passUnretained(row), ordering: .releasing)
       }
       rows.append(row)
@@ -64,7 +65,7 @@ package final class CallProfile: Sendable {
     host?.soon { Self.addToSlowLog(row, nanoseconds, $0.engine) }
     // `SlowCallLog.note` has logged those that hold the lock.
     guard row.kind != .write, row.kind != .transaction else { return }
-    closures.noteUnlocked(nanoseconds, row.call, at: row.place, advice: row.finding.withLock { $0?.advice })
+    closures.noteUnlocked(nanoseconds, row.call, at: row.site, advice: row.finding.withLock { $0?.advice })
   }
 
   private static func addToSlowLog(_ row: CallSiteRow, _ nanoseconds: Int64, _ engine: Engine) {
@@ -73,7 +74,7 @@ package final class CallProfile: Sendable {
     // An entry needs a command, but must not count as a call of that command.
     let (calls, time): (Int64, Int64) = (record.pointee.calls, record.pointee.nanoseconds)
     engine.accountForCustom(record, database: 0, nanoseconds: nanoseconds, failure: nil) {
-      ["swift", row.call, row.place].map { Array($0.utf8) }
+      ["swift", row.call, row.site].map { Array($0.utf8) }
     }
     record.pointee.calls = calls
     record.pointee.nanoseconds = time
@@ -81,12 +82,12 @@ package final class CallProfile: Sendable {
 }
 
 extension Reader {
-  /// The place that is charged for this reader's records.
-  var place: CallSiteHandle? {
+  /// The call site that is charged for this reader's records.
+  var callSite: CallSiteHandle? {
     if let trace { return trace.place }
     return CallProfile.of(database.engine)?.table.locked.pointee
   }
 
   /// Charges the records of a search by words or vectors.
-  package borrowing func noteHits(_ count: Int) { place?.add(count, to: .found) }
+  package borrowing func noteHits(_ count: Int) { callSite?.add(count, to: .found) }
 }

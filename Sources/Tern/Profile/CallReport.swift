@@ -12,13 +12,13 @@ struct CallSiteFigures: Sendable {
     case decoded, returned, reruns, scans
   }
 
-  let place: String
+  let site: String
   let call: String
   private var figures: [Figure: Int] = [:]
   private var finding: QueryFinding?
 
   init(_ row: CallSiteRow) {
-    place = row.place
+    site = row.site
     call = row.call
     finding = row.finding.withLock { $0 }
     let found: Int = row.total(.found)
@@ -31,8 +31,8 @@ struct CallSiteFigures: Sendable {
   }
 
   init?(reply: RESPValue) {
-    guard let place: String = reply["place"]?.text, let call: String = reply["call"]?.text else { return nil }
-    self.place = place
+    guard let site: String = reply["place"]?.text, let call: String = reply["call"]?.text else { return nil }
+    self.site = site
     self.call = call
     for figure in Figure.allCases { figures[figure] = Int(clamping: reply[figure.rawValue]?.integerValue ?? 0) }
     finding = reply["plan"]?.text.map {
@@ -51,7 +51,7 @@ struct CallSiteFigures: Sendable {
 
   private var rank: (Int, Int) { (finding?.advice == nil ? 0 : 1, self[.decoded]) }
 
-  /// Whether conflicts make this place's closure run again so often that a `Procedure` would be much faster.
+  /// Whether conflicts make this call site's closure run again so often that a `Procedure` would be much faster.
   private var needsProcedure: Bool {
     let kind: Substring = call.prefix { $0 != " " }
     let canConflict: Bool = kind == "\(CallKind.transaction)" || kind == "\(CallKind.update)"
@@ -59,7 +59,7 @@ struct CallSiteFigures: Sendable {
   }
 
   var reply: RESPValue {
-    var fields: [(String, RESPValue)] = [("place", text(place)), ("call", text(call))]
+    var fields: [(String, RESPValue)] = [("place", text(site)), ("call", text(call))]
     fields += Figure.allCases.map { ($0.rawValue, .integer(Int64(self[$0]))) }
     if let finding { fields.append(("plan", text(finding.plan))) }
     if let finding, !finding.index.isEmpty {
@@ -86,16 +86,16 @@ struct CallReport: Sendable {
   private mutating func add(_ figures: [CallSiteFigures]) {
     instanceCount += 1
     for row in figures where row[.calls] > 0 {
-      if rows[[row.place, row.call]]?.add(row) == nil { rows[[row.place, row.call]] = row }
+      if rows[[row.site, row.call]]?.add(row) == nil { rows[[row.site, row.call]] = row }
     }
   }
 
   /// - Parameter reply: to RECORDS CALLS; nil if there was none
   mutating func add(_ reply: RESPValue?, of member: String) {
     if let failure: String = Self.failure(in: reply, of: member) { return missing.append(failure) }
-    guard let places: [RESPValue] = reply?["places"]?.elements,
-      case let figures = places.compactMap(CallSiteFigures.init(reply:)),
-      figures.count == places.count
+    guard let sites: [RESPValue] = reply?["places"]?.elements,
+      case let figures = sites.compactMap(CallSiteFigures.init(reply:)),
+      figures.count == sites.count
     else { return missing.append("\(member) has sent a reply that this release cannot read") }
     add(figures)
   }
@@ -109,10 +109,10 @@ struct CallReport: Sendable {
     return "\(member) refuses: \(line.prefix(200))"
   }
 
-  /// The places with the most time come first.
+  /// The call sites with the most time come first.
   func reply(limit: Int) -> RESPValue {
     let worst: [CallSiteFigures] = rows.values.map { (time: $0[.time], waited: $0[.waited], row: $0) }
-      .sorted { ($1.time, $1.waited, $0.row.place, $0.row.call) < ($0.time, $0.waited, $1.row.place, $1.row.call) }.map(
+      .sorted { ($1.time, $1.waited, $0.row.site, $0.row.call) < ($0.time, $0.waited, $1.row.site, $1.row.call) }.map(
         \.row)
     return map([
       ("places", .array(worst.prefix(limit).map(\.reply))), ("more", .integer(Int64(max(0, worst.count - limit)))),

@@ -17,7 +17,7 @@ struct CallSiteHandle: @unchecked Sendable {
     case found
   }
 
-  /// A place's first brief calls are all timed.
+  /// A call site's first brief calls are all timed.
   private static var timedCallsMin: Int { 128 }
   private static var samplePeriod: Int { 64 }
   /// Beyond this mean, every call is timed.

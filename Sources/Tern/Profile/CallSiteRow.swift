@@ -1,7 +1,7 @@
 internal import Synchronization
 
-/// The figures of one kind of call at one place. Threads count in different lanes, so that they rarely share a cache
-/// line.
+/// The figures of one kind of call at one call site. Threads count in different lanes, so that they rarely share a
+/// cache line.
 final class CallSiteRow: @unchecked Sendable {
   private static var laneBits: Int { 4 }
   private static var laneWords: Int { 16 }
@@ -9,7 +9,7 @@ final class CallSiteRow: @unchecked Sendable {
 
   let key: CallSiteTable.Key
   /// `Shop/Orders.swift:12`
-  let place: String
+  let site: String
   let kind: CallKind?
   /// A collection or a command; empty for a closure.
   let subject: String
@@ -20,9 +20,9 @@ final class CallSiteRow: @unchecked Sendable {
   private let lanes: UnsafeMutablePointer<Atomic<Int>>
   private weak var profile: CallProfile?
 
-  init(_ key: CallSiteTable.Key, place: String, kind: CallKind?, subject: String, in profile: CallProfile) {
+  init(_ key: CallSiteTable.Key, site: String, kind: CallKind?, subject: String, in profile: CallProfile) {
     self.key = key
-    self.place = place
+    self.site = site
     self.kind = kind
     self.subject = subject
     self.profile = profile

@@ -1,7 +1,7 @@
 internal import Synchronization
 internal import TernIndex
 
-/// The work of a `RecordSearch` that no place has been charged for yet.
+/// The work of a `RecordSearch` that no call site has been charged for yet.
 struct QueryTally: ~Copyable, Sendable {
   let decoded: Atomic<Int> = Atomic(0)
   let returned: Atomic<Int> = Atomic(0)
@@ -32,21 +32,21 @@ extension RecordSearch {
   /// A query that an index can repair is shown rather than a somewhat larger one that is fine.
   private static var wasteWeight: Int { 16 }
 
-  /// Moves the tally to a place. The query is explained if it is the first one there, or costs twice as much as the
+  /// Moves the tally to a call site. The query is explained if it is the first one there, or costs twice as much as the
   /// last one explained.
-  func charge(_ place: CallSiteHandle?, in view: IndexView) {
-    guard let place else { return }
+  func charge(_ callSite: CallSiteHandle?, in view: IndexView) {
+    guard let callSite else { return }
     let decoded: Int = tally.decoded.exchange(0, ordering: .relaxed)
     let returned: Int = tally.returned.exchange(0, ordering: .relaxed)
     let entries: Int = tally.wastedEntries.load(ordering: .relaxed)
-    place.add(decoded, to: .decoded)
-    place.add(returned, to: .returned)
-    if entries >= 0, tally.scans.exchange(false, ordering: .relaxed) { place.add(1, to: .scans) }
+    callSite.add(decoded, to: .decoded)
+    callSite.add(returned, to: .returned)
+    if entries >= 0, tally.scans.exchange(false, ordering: .relaxed) { callSite.add(1, to: .scans) }
     // A page decodes one more record, to see whether another page follows.
     let isWasteful: Bool = entries >= 0 || decoded > 2 * returned + 1
     let cost: Int = isWasteful ? (max(decoded, entries) + 1) * Self.wasteWeight : decoded
-    guard cost >= place.row._withUnsafeGuaranteedRef({ $0.nextFindingCost.load(ordering: .relaxed) }) else { return }
-    let row: CallSiteRow = place.row.takeUnretainedValue()
+    guard cost >= callSite.row._withUnsafeGuaranteedRef({ $0.nextFindingCost.load(ordering: .relaxed) }) else { return }
+    let row: CallSiteRow = callSite.row.takeUnretainedValue()
     let new: QueryFinding = finding(suggestsIndex: isWasteful, in: view)
     row.finding.withLock { finding in
       guard cost >= row.nextFindingCost.load(ordering: .relaxed) else { return }

@@ -167,50 +167,50 @@ extension KeyspaceRequest {
   /// naming them.
   ///
   /// - Parameter inClosure: otherwise a Redis Cluster would get the command itself, and could ask all its servers
-  func run(_ engine: Engine, database: Int, mayWrite: Bool, watch: KeyTracker?, inClosure: Bool = false)
+  func run(_ engine: Engine, database: Int, mayWrite: Bool, tracker: KeyTracker?, inClosure: Bool = false)
     throws(TernError)
     -> Reply
   {
-    guard let watch else { return try run(engine, database: database, mayWrite: mayWrite) }
+    guard let tracker else { return try run(engine, database: database, mayWrite: mayWrite) }
     let (names, spec): ([[UInt8]], CommandSpec?) = keys(in: engine.table)
     var used: [Bytes] = names.map { Bytes($0) }
-    let knownCount: Int = watch.keys.count
-    for key in names { key.withUnsafeBytes { watch.note($0) } }
-    if inClosure, watch.keys.count > knownCount { watch.singleReadCount += 1 }
+    let knownCount: Int = tracker.keys.count
+    for key in names { key.withUnsafeBytes { tracker.note($0) } }
+    if inClosure, tracker.keys.count > knownCount { tracker.singleReadCount += 1 }
     if let spec {
-      watch.note(spec, keyCount: names.count, inClosure: inClosure) {
+      tracker.note(spec, keyCount: names.count, inClosure: inClosure) {
         words.dropFirst(2).contains { $0.contains(UInt8(ascii: "*")) }
       }
     }
     engine.scripting.onCommand = { call in
       let keys: [KeyReference] = KeyReference.find(call.command.pointee.spec, call.arguments, call.count)
-      for key in keys { watch.note(call[key.index].buffer) }
-      if watch.coverage != nil { used += keys.map { Bytes(Array(call[$0.index].buffer)) } }
-      watch.note(call.command.pointee.spec, keyCount: keys.count, inClosure: inClosure) {
+      for key in keys { tracker.note(call[key.index].buffer) }
+      if tracker.coverage != nil { used += keys.map { Bytes(Array(call[$0.index].buffer)) } }
+      tracker.note(call.command.pointee.spec, keyCount: keys.count, inClosure: inClosure) {
         (0..<call.count).dropFirst(2).contains { call[$0].buffer.contains(UInt8(ascii: "*")) }
       }
     }
     defer { engine.scripting.onCommand = nil }
-    guard watch.coverage != nil else { return try run(engine, database: database, mayWrite: mayWrite) }
-    for key in used { try watch.require(key) }
+    guard tracker.coverage != nil else { return try run(engine, database: database, mayWrite: mayWrite) }
+    for key in used { try tracker.require(key) }
     let reply = Result { () throws(TernError) -> Reply in try run(engine, database: database, mayWrite: mayWrite) }
-    for key in used.dropFirst(names.count) { try watch.require(key) }
-    if watch.hasUnnamedKeys { throw .unnamedKeys }
+    for key in used.dropFirst(names.count) { try tracker.require(key) }
+    if tracker.hasUnnamedKeys { throw .unnamedKeys }
     return try reply.get()
   }
 }
 
 extension Writer {
   /// Whether the closure runs on copies of a Redis Cluster's keys.
-  package var runsOnCopies: Bool { reader.direct.watch?.purpose == .copies }
+  package var runsOnCopies: Bool { reader.direct.tracker?.purpose == .copies }
 
   /// Runs Tern's own reads, whose results the closure does not see. On copies they need no round trip, since the commit
   /// checks them.
   borrowing func assuming<Value>(_ body: () throws(TernError) -> Value) throws(TernError) -> Value {
-    guard let watch: KeyTracker = reader.slotWatch else { return try body() }
-    let singleReadCount: Int = watch.singleReadCount
-    defer { watch.singleReadCount = singleReadCount }
-    guard let coverage: CopyCoverage = watch.coverage else { return try body() }
+    guard let tracker: KeyTracker = reader.slotTracker else { return try body() }
+    let singleReadCount: Int = tracker.singleReadCount
+    defer { tracker.singleReadCount = singleReadCount }
+    guard let coverage: CopyCoverage = tracker.coverage else { return try body() }
     let wasAssuming: Bool = exchange(&coverage.isAssuming, with: true)
     defer { coverage.isAssuming = wasAssuming }
     return try body()
@@ -219,8 +219,8 @@ extension Writer {
   /// Declares that the closure only reads these fields of a key, and otherwise only adds to it. This spares a Redis
   /// Cluster the copy of a large key, and a follower the conflicts with other fields.
   package borrowing func useOnly(_ fields: [Bytes], of key: Bytes) {
-    guard let watch: KeyTracker = reader.direct.watch else { return }
-    watch.note(fields, of: key)
-    key.withKeyspaceBytes { watch.note($0) }
+    guard let tracker: KeyTracker = reader.direct.tracker else { return }
+    tracker.note(fields, of: key)
+    key.withKeyspaceBytes { tracker.note($0) }
   }
 }

@@ -5,32 +5,32 @@ internal import Synchronization
 ///
 /// Some services use all 64 bits themselves. Such a cursor is kept here, and the caller gets its number.
 final class RedisClusterCursors: Sendable {
-  typealias Place = (shard: Int, cursor: UInt64)
+  typealias Position = (shard: Int, cursor: UInt64)
 
   private static let shardBits: UInt64 = 10
   /// Higher than the number of any server.
   private static let keptMark: UInt64 = 1 << shardBits - 1
   private static let keptMax: UInt64 = 10_000
 
-  private let kept: Mutex<(places: [UInt64: Place], next: UInt64)> = Mutex(([:], 0))
+  private let kept: Mutex<(positions: [UInt64: Position], next: UInt64)> = Mutex(([:], 0))
 
-  func cursor(for place: Place) -> UInt64 {
-    guard place.cursor.leadingZeroBitCount <= Self.shardBits else {
-      return place.cursor << Self.shardBits | UInt64(place.shard)
+  func cursor(for position: Position) -> UInt64 {
+    guard position.cursor.leadingZeroBitCount <= Self.shardBits else {
+      return position.cursor << Self.shardBits | UInt64(position.shard)
     }
     return kept.withLock { kept in
       kept.next += 1
-      kept.places[kept.next] = place
-      kept.places[kept.next &- Self.keptMax] = nil
+      kept.positions[kept.next] = position
+      kept.positions[kept.next &- Self.keptMax] = nil
       return kept.next << Self.shardBits | Self.keptMark
     }
   }
 
   /// nil for a kept cursor that is too old, or came from another client.
-  func place(of cursor: UInt64) -> Place? {
+  func position(of cursor: UInt64) -> Position? {
     guard cursor & Self.keptMark == Self.keptMark else {
       return (Int(cursor & Self.keptMark), cursor >> Self.shardBits)
     }
-    return kept.withLock { $0.places[cursor >> Self.shardBits] }
+    return kept.withLock { $0.positions[cursor >> Self.shardBits] }
   }
 }

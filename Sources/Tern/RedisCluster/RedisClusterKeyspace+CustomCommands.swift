@@ -11,9 +11,9 @@ package protocol ScriptedCommand: CustomCommand {
 /// checks it.
 package protocol AssumingCommand: CustomCommand {}
 
-/// Commands of the program. The servers cannot run them, so this process does: see `ClusterTransaction`.
+/// Custom commands on a Redis Cluster. The servers cannot run them, so this process does: see `ClusterTransaction`.
 extension RedisClusterKeyspace {
-  /// Runs a command of the program. It need not be registered. All its keys must be in one slot.
+  /// Runs a custom command, which need not be registered. All its keys must be in one slot.
   ///
   /// The command runs in this process, perhaps several times, and also on outdated values: it must have no side
   /// effects. It costs a round trip and a copy for each value that it reads, and a round trip for its writes. For large
@@ -33,16 +33,16 @@ extension RedisClusterKeyspace {
       return try Node.result(scripted.output(of: reply) as? Command.Output)
     }
     let answer = try await ClusterTransaction.perform(on: self, within: limit) { db in
-      db.reader.direct.watch?.coverage?.isAssuming = command is any AssumingCommand
+      db.reader.direct.tracker?.coverage?.isAssuming = command is any AssumingCommand
       return try Self.converting { try ExactForm.answer(try command.run(db)) }
     }
     return try CommandValue.output(Command.Output.self, in: Reply(answer), of: Command.name)
   }
 
-  /// Runs a command of the program at most once for `id`, whose answer is stored with the command's effects. So `id`
-  /// must be in the slot of the command's keys: `{user:7}order:1`, or a key of their ``Partition``.
+  /// Runs a custom command at most once for `id`. The result is stored together with the command's changes, so `id`
+  /// must be in the same slot as the command's keys: `{user:7}order:1`, or a key of their ``Partition``.
   ///
-  /// - Throws: as ``run(_:)-(Command)``.
+  /// - Throws: the errors of ``run(_:)-(Command)``.
   @discardableResult
   public func run<Command: CustomCommand>(
     _ command: Command, once id: some KeyspaceBytes, rememberedFor lifetime: Duration

@@ -173,7 +173,7 @@ extension RedisClusterKeyspace {
   private func page(_ command: KeyspaceRequest, of count: Int, until end: Duration) async throws -> Reply {
     let words = command.words
     guard words.count > 1,
-      let (shard, cursor) = UInt64(String(decoding: words[1], as: UTF8.self)).flatMap(cursors.place)
+      let (shard, cursor) = UInt64(String(decoding: words[1], as: UTF8.self)).flatMap(cursors.position)
     else {
       throw TernError(line: "ERR invalid cursor")
     }

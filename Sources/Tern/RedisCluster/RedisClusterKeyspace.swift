@@ -22,15 +22,15 @@ internal import TernTLS
 public final class RedisClusterKeyspace: KeyspaceLeading {
   /// Where commands that only read are sent.
   public enum Reads: Hashable, Sendable {
-    /// To the primary, which has the latest data.
+    /// Reads go to the primary, which has the latest data.
     case primary
-    /// To any replica, whose data may be old. Without one, to the primary.
+    /// Reads go to any replica, whose data may be out of date. If there is no replica, they go to the primary.
     case replicas
   }
 
-  /// Converts values of the program's own types to bytes and back.
+  /// The coder that converts values of the program's own types to bytes and back.
   public let coder: any ValueCoder
-  /// How long a call may take, including further attempts.
+  /// How long a call may take, including any retries.
   public let limit: Duration
   /// Where commands that only read are sent.
   public let reads: Reads
@@ -40,7 +40,7 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
   let table: CommandTable
   let runner: ClosureRunner
   package var types: TypeRegistry { runner.types }
-  let turns = SlotLocks()
+  let slotLocks = SlotLocks()
   let cursors: RedisClusterCursors = RedisClusterCursors()
   let guesses: Guesses = Guesses()
   let collections: Mutex<[ObjectIdentifier: ClusterRecords.Facts]> = Mutex([:])
@@ -73,8 +73,9 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
       addresses, user: user, password: password, tls: tls, reads: reads, limit: limit, coder: coder, modules: [])
   }
 
-  /// The same, for servers that have `modules`. The client has to know their commands, to find the keys among the
-  /// arguments.
+  /// Connects to a cluster whose servers have `modules`, and finds out which server has which slots. The client has to
+  /// know the modules' commands, to find the keys among their arguments. The other parameters and the errors are those
+  /// of the initializer without `modules`.
   public convenience init(
     _ addresses: [String], user: String? = nil, password: String? = nil, tls: Node.Configuration.TLS? = nil,
     reads: Reads = .primary,
@@ -193,7 +194,7 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
     return await withCheckedContinuation { map.resume($0) }
   }
 
-  /// Runs one command.
+  /// Runs one command on the server that has its keys, and returns its result.
   ///
   /// - Throws: the command's error reply. ``TernError/Code/unavailable``: no server accepted it in time, and nothing
   ///   was applied. ``TernError/Code/outcomeUnknown``: it was sent, and may or may not have been applied.
@@ -220,7 +221,7 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
       requests.map { $0.name == "PUBLISH" ? KeyspaceRequest(words: routing($0.words).map(Bytes.init)) : $0 }, table)
   }
 
-  /// Not available: a cluster has no common log in which a command could have a position.
+  /// Always throws, because a Redis Cluster has no common log whose position a consistency token could name.
   ///
   /// - Throws: ``TernError/Code/refused``. Nothing is sent.
   @available(*, deprecated, message: "use run(_:), within ConsistencyToken.ofWrites if another instance needs a token")
@@ -233,7 +234,7 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
 
   /// Runs commands as one transaction. All their keys must be in one slot.
   ///
-  /// - Throws: as ``run(_:)-(KeyspaceCommand<Value>)``, except for errors of the commands themselves.
+  /// - Throws: the errors of ``run(_:)-(KeyspaceCommand<Value>)``, except for errors of the commands themselves.
   @available(*, deprecated, message: "use keyspace.pipelineResults(…), or keyspace.transaction { db in … }")
   public func transaction<each Value>(
     _ commands: repeat KeyspaceCommand<each Value>
@@ -245,7 +246,7 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
     return (repeat next(each commands))
   }
 
-  /// The same, for any number of commands with one type of result.
+  /// Runs an array of commands as one transaction, and returns a result for each. All their keys must be in one slot.
   @available(*, deprecated, message: "use keyspace.pipelineResults(…), or keyspace.transaction { db in … }")
   public func transaction<Value>(_ commands: [KeyspaceCommand<Value>]) async throws -> [Result<Value, TernError>] {
     guard !commands.isEmpty else { return [] }
@@ -280,6 +281,6 @@ enum ClientCertificates {
   }
 }
 
-/// The earlier name, which did not tell a Redis Cluster from a cluster of Tern nodes.
+/// The former name of ``RedisClusterKeyspace``. It did not distinguish a Redis Cluster from a cluster of Tern nodes.
 @available(*, deprecated, renamed: "RedisClusterKeyspace")
 public typealias ClusterKeyspace = RedisClusterKeyspace

@@ -1,14 +1,14 @@
 internal import TernDrivers
 package import TernEngine
 
-/// Whether a program keeps to what a Valkey or Redis Cluster can do: above all, keys that are used together must be in
-/// one slot. See <doc:Growing>.
+/// How a node reacts to calls that a Valkey or Redis Cluster could not run. Above all, such a cluster requires that
+/// keys that are used together are in one hash slot. See <doc:Growing>.
 public enum SlotCheck: String, Hashable, Sendable {
-  /// Any keys can be used together.
+  /// Nothing is checked, so any keys can be used together.
   case off
-  /// Logs the first violation at each place in the program.
+  /// The call runs, and the first violation at each call site in the program is logged.
   case warn
-  /// Throws ``TernError/Code/severalSlots``, and nothing is changed.
+  /// A call that uses keys of several slots throws ``TernError/Code/severalSlots``, and changes nothing.
   case refuse
 }
 
@@ -16,7 +16,7 @@ public enum SlotCheck: String, Hashable, Sendable {
 package struct SlotViolation: Sendable {
   /// Begins with the file and line in the program, or with the name of one of its own commands.
   package let message: String
-  /// The same for all violations at one place in the program.
+  /// An identifier that all violations at one call site in the program share.
   let id: String
 }
 
@@ -46,12 +46,12 @@ extension SlotCheck {
   {
     guard self != .off else { return try body(nil) }
     let site: String = site()
-    let watch = KeyTracker(.slotCheck)
-    let value = try withExtendedLifetime(watch) { try body(watch) }
-    if let obstacle: String = watch.obstacle?.reason {
-      // A collection's own calls have no place in the program.
-      try tell(SlotViolation(message: watch.isExempt ? obstacle : "\(site): \(obstacle)", id: site + obstacle), warn)
-    } else if !watch.isExempt, let (first, second) = watch.conflict {
+    let tracker = KeyTracker(.slotCheck)
+    let value = try withExtendedLifetime(tracker) { try body(tracker) }
+    if let obstacle: String = tracker.obstacle?.reason {
+      // A collection's own calls have no call site in the program.
+      try tell(SlotViolation(message: tracker.isExempt ? obstacle : "\(site): \(obstacle)", id: site + obstacle), warn)
+    } else if !tracker.isExempt, let (first, second) = tracker.conflict {
       try tell(SlotViolation(at: site, .severalSlots(first.array, second.array)), warn)
     }
     return value
@@ -83,7 +83,8 @@ extension SlotViolation {
 }
 
 extension KeyspaceRequest {
-  /// The place of the first command that knows it, and the names of all: `Shop/Cart.swift:41: INCR, EXPIRE`.
+  /// Describes commands by the first call site that any of them has, and all their names:
+  /// `Shop/Cart.swift:41: INCR, EXPIRE`.
   package static func site(of commands: [KeyspaceRequest]) -> String {
     let names: String = commands.map(\.name).joined(separator: ", ")
     guard let site = commands.lazy.compactMap(\.site).first(where: \.isInProgram) else { return names }
@@ -101,7 +102,7 @@ extension Node {
 extension SlowCallLog {
   /// Someone wants to know the keys of closures.
   @inline(__always)
-  var watchesKeys: Bool { slotCheck != .off || obstacles.isOn }
+  var tracksKeys: Bool { slotCheck != .off || obstacles.isOn }
 
   /// For a closure on this node's own data, which fails after a switch whatever its keys are. Most programs do not
   /// check, and should not pay for it.
@@ -110,7 +111,7 @@ extension SlowCallLog {
     -> Value
   {
     if obstacles.isOn { obstacles.noteOwnData(call, at: site) }
-    return slotCheck == .off ? try body(nil) : try watching(.closure(site), notes: false, body)
+    return slotCheck == .off ? try body(nil) : try tracking(.closure(site), notes: false, body)
   }
 
   /// For work that goes to the target after a switch.
@@ -119,17 +120,17 @@ extension SlowCallLog {
     throws
     -> Value
   {
-    watchesKeys ? try watching(origin(), notes: obstacles.isOn, body) : try body(nil)
+    tracksKeys ? try tracking(origin(), notes: obstacles.isOn, body) : try body(nil)
   }
 
   /// - Parameter notes: whether the findings are obstacles of a switch. They also count if `body` throws.
   @inline(never)
-  func watching<Value>(_ origin: SlotCheck.Origin, notes: Bool, _ body: (KeyTracker?) throws -> Value) throws -> Value {
+  func tracking<Value>(_ origin: SlotCheck.Origin, notes: Bool, _ body: (KeyTracker?) throws -> Value) throws -> Value {
     try slotCheck.run(at: "\(origin)", warn: { tell($0) }) { checked in
       guard notes else { return try body(checked) }
-      let watch: KeyTracker = checked ?? KeyTracker(.slotCheck)
-      defer { obstacles.note(watch, of: origin) }
-      return try body(watch)
+      let tracker: KeyTracker = checked ?? KeyTracker(.slotCheck)
+      defer { obstacles.note(tracker, of: origin) }
+      return try body(tracker)
     }
   }
 }

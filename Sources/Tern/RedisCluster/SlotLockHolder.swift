@@ -36,7 +36,7 @@ final class SlotLockHolder: Sendable {
     return try body()
   }
 
-  /// Called every `checkMilliseconds` while others wait for the turn.
+  /// Called every `checkMilliseconds` while other calls wait for this holder's slot lock.
   func checkIsLate() -> Bool {
     state.withLock { state in
       state.dropEnded()

@@ -4,26 +4,26 @@ internal import TernSharding
 /// Lets the program's commands on one slot run one after the other in this process. Side by side, each would change the
 /// keys of the others, and all but one would have to begin again.
 ///
-/// Tasks leave the program's pool before they wait here. A transaction is also correct without its turn, so it loses
-/// the turn if its task is late. All waiters are then woken, and line up again as they arrive.
+/// Tasks leave the program's pool before they wait here. A transaction is also correct without the slot's lock, so it
+/// loses the lock if its task is late. All waiters are then woken, and queue again as they arrive.
 final class SlotLocks: Sendable {
   /// The outcome is false if it was withdrawn.
   private typealias Waiter = (holder: SlotLockHolder, wake: FirstOutcome<Bool>)
 
-  private struct Line {
+  private struct Lock {
     var holder: SlotLockHolder
     var waiting: [Waiter] = []
   }
 
   private struct State {
-    /// A slot is here while a call has its turn.
-    var lines: [Int: Line] = [:]
+    /// The locks that calls currently hold, by slot.
+    var locks: [Int: Lock] = [:]
     /// The slots whose next check is scheduled.
-    var watched: Set<Int> = []
+    var slotsWithCheck: Set<Int> = []
 
     mutating func take(_ slot: Int, for holder: SlotLockHolder) -> Bool {
-      if lines[slot] == nil { lines[slot] = Line(holder: holder) }
-      return lines[slot]?.holder === holder
+      if locks[slot] == nil { locks[slot] = Lock(holder: holder) }
+      return locks[slot]?.holder === holder
     }
   }
 
@@ -32,7 +32,7 @@ final class SlotLocks: Sendable {
   /// A task stays on an executor that it has chosen.
   static var isTaskInPool: Bool { withUnsafeCurrentTask { $0?.unownedTaskExecutor == nil } }
 
-  /// Runs `body` outside the pool, in a turn that it cannot lose.
+  /// Runs `body` outside the pool, while holding the slot's lock. The lock cannot be lost, even if the task is late.
   ///
   /// - Throws: also as `begin`
   func exclusively<Value: Sendable>(
@@ -41,35 +41,35 @@ final class SlotLocks: Sendable {
   ) async throws -> Value {
     try await withTaskExecutorPreference(Self.isTaskInPool ? OwnThreads.lateCalls : nil) {
       let holder = SlotLockHolder()
-      try await begin(slot, for: holder, within: limit, on: clock, watchedBy: nil)
+      try await begin(slot, for: holder, within: limit, on: clock, checkedBy: nil)
       defer { end(slot, for: holder) }
       return try await body()
     }
   }
 
-  /// Returns whether the turn was free. If so, `end` must follow.
+  /// Takes the slot's lock if it is free, and returns whether it was. If so, `end` must follow.
   func take(_ slot: Int, for holder: SlotLockHolder) -> Bool { state.withLock { $0.take(slot, for: holder) } }
 
-  func isHeld(_ slot: Int, by holder: SlotLockHolder) -> Bool { state.withLock { $0.lines[slot]?.holder === holder } }
+  func isHeld(_ slot: Int, by holder: SlotLockHolder) -> Bool { state.withLock { $0.locks[slot]?.holder === holder } }
 
-  /// Returns when it is the caller's turn. `end` must follow.
+  /// Returns when the caller holds the slot's lock. `end` must follow.
   ///
   /// - Parameter client: its timers look for a late holder
   /// - Throws: `CancellationError`; `unavailable` after `limit`
   nonisolated(nonsending) func begin(
     _ slot: Int, for holder: SlotLockHolder, within limit: Duration, on clock: TaskClock = .system,
-    watchedBy client: ServerClient?
+    checkedBy client: ServerClient?
   ) async throws {
     let deadline: ContinuousClock.Instant = clock.after(limit)
     repeat {
       let wake: FirstOutcome<Bool> = FirstOutcome()
       let isFree: Bool = state.withLock { state in
         if state.take(slot, for: holder) { return true }
-        state.lines[slot]?.waiting.append((holder, wake))
+        state.locks[slot]?.waiting.append((holder, wake))
         return false
       }
       guard !isFree else { return }
-      if let client { watch(slot, client) }
+      if let client { scheduleCheck(slot, client) }
       let timer: TaskClock.Timer = clock.schedule(after: deadline - clock.now) {
         OwnThreads.shared.run { self.withdraw(wake, from: slot) }
       }
@@ -87,35 +87,35 @@ final class SlotLocks: Sendable {
   }
 
   private func withdraw(_ wake: FirstOutcome<Bool>, from slot: Int) {
-    state.withLock { state in state.lines[slot]?.waiting.removeAll { $0.wake === wake } }
+    state.withLock { state in state.locks[slot]?.waiting.removeAll { $0.wake === wake } }
     wake.finish(false)
   }
 
-  private func watch(_ slot: Int, _ client: ServerClient) {
-    guard state.withLock({ $0.lines[slot]?.waiting.isEmpty == false && $0.watched.insert(slot).inserted }) else {
+  private func scheduleCheck(_ slot: Int, _ client: ServerClient) {
+    guard state.withLock({ $0.locks[slot]?.waiting.isEmpty == false && $0.slotsWithCheck.insert(slot).inserted }) else {
       return
     }
     client.schedule(inMilliseconds: SlotLockHolder.checkMilliseconds) { [self, weak client] in
-      let ended: Line? = state.withLock { state in
-        state.watched.remove(slot)
-        return state.lines[slot]?.holder.checkIsLate() == true ? state.lines.removeValue(forKey: slot) : nil
+      let ended: Lock? = state.withLock { state in
+        state.slotsWithCheck.remove(slot)
+        return state.locks[slot]?.holder.checkIsLate() == true ? state.locks.removeValue(forKey: slot) : nil
       }
       for waiter in ended?.waiting ?? [] { waiter.wake.finish(true) }
-      if let client { watch(slot, client) }
+      if let client { scheduleCheck(slot, client) }
     }
   }
 
-  /// Does nothing if the holder has lost the turn.
+  /// Releases the slot's lock, and passes it to the next waiter. Does nothing if the holder has lost the lock.
   func end(_ slot: Int, for holder: SlotLockHolder) {
     let next: Waiter? = state.withLock { state in
-      guard state.lines[slot]?.holder === holder, var line: Line = state.lines.removeValue(forKey: slot),
-        !line.waiting.isEmpty
+      guard state.locks[slot]?.holder === holder, var lock: Lock = state.locks.removeValue(forKey: slot),
+        !lock.waiting.isEmpty
       else {
         return nil
       }
-      let next: Waiter = line.waiting.removeFirst()
-      line.holder = next.holder
-      state.lines[slot] = line
+      let next: Waiter = lock.waiting.removeFirst()
+      lock.holder = next.holder
+      state.locks[slot] = lock
       return next
     }
     next?.wake.finish(true)

@@ -6,7 +6,7 @@ final class ArgumentDecoder: Decoder {
   private let name: String
   private let words: [Bytes]
   fileprivate let command: Any.Type
-  private var places: [String: Int] = [:]
+  private var positions: [String: Int] = [:]
   var codingPath: [any CodingKey] { [] }
   var userInfo: [CodingUserInfoKey: Any] { [:] }
 
@@ -20,8 +20,8 @@ final class ArgumentDecoder: Decoder {
   static func decode<Command: CustomCommand>(_ type: Command.Type, name: String, _ words: [Bytes]) throws -> Command {
     let decoder = ArgumentDecoder(name, words, type)
     let command = try Command(from: decoder)
-    guard words.count <= decoder.places.count else {
-      throw decoder.error("takes \(decoder.places.count) arguments, not \(words.count)")
+    guard words.count <= decoder.positions.count else {
+      throw decoder.error("takes \(decoder.positions.count) arguments, not \(words.count)")
     }
     return command
   }
@@ -30,9 +30,9 @@ final class ArgumentDecoder: Decoder {
 
   /// Nil if there are fewer arguments.
   fileprivate func argument(_ key: some CodingKey) -> Bytes? {
-    let place = places[key.stringValue] ?? places.count
-    places[key.stringValue] = place
-    return place < words.count ? words[place] : nil
+    let position = positions[key.stringValue] ?? positions.count
+    positions[key.stringValue] = position
+    return position < words.count ? words[position] : nil
   }
 
   fileprivate func value<Value: Decodable>(_ type: Value.Type, in bytes: Bytes, _ key: some CodingKey) throws -> Value {

@@ -9,7 +9,7 @@ final class ArgumentEncoder: Encoder {
   fileprivate var words: [Bytes]
   /// How many of `words` remain when absent values at the end are left out.
   fileprivate var neededCount = 1
-  /// The places in `words` of properties with a default.
+  /// The positions in `words` of properties with a default.
   fileprivate var defaulted: [Int] = []
   fileprivate var isStructure = true
   /// An argument has a type that may need its `ExactForm`.

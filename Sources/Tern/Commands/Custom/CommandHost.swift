@@ -19,8 +19,8 @@ extension CommandHost {
     throws -> Value
   {
     try call.engine.runCustom(command, for: call.session) {
-      try checkingSlots(command) { watch in
-        try body(try Writer(call.engine, call.session.databaseIndex, coder: coder, watch: watch))
+      try checkingSlots(command) { tracker in
+        try body(try Writer(call.engine, call.session.databaseIndex, coder: coder, watch: tracker))
       }
     }
   }
@@ -72,7 +72,7 @@ extension CustomCommand {
   /// - Parameter outer: notes the keys for the caller, who checks them.
   package func perform(
     in engine: Engine, database: Int, _ record: UnsafeMutablePointer<CommandRecord>, for host: some CommandHost,
-    watch outer: KeyTracker? = nil
+    tracker outer: KeyTracker? = nil
   ) throws -> Output {
     let name = record.pointee.custom?.name ?? ""
     let started = engine.monotonicNanoseconds()
@@ -86,8 +86,8 @@ extension CustomCommand {
     }
     do {
       return try engine.runCustom(name, for: nil) {
-        func run(_ watch: KeyTracker?) throws -> Output {
-          let db = try Writer(engine, database, coder: host.coder, watch: watch)
+        func run(_ tracker: KeyTracker?) throws -> Output {
+          let db = try Writer(engine, database, coder: host.coder, watch: tracker)
           return try host.running(name) { try runWithinMemory(db) }
         }
         return if let outer { try run(outer) } else { try host.checkingSlots(name, run) }
@@ -106,9 +106,9 @@ extension CustomCommand {
     _ once: OnceRecord
   ) throws -> Output {
     // The answer has to be in the slot of the command's keys.
-    let answer = try host.checkingSlots(Self.name) { watch in
-      try once.answer(in: try Writer(engine, database, coder: host.coder, watch: watch)) {
-        try ExactForm.answer(try perform(in: engine, database: database, record, for: host, watch: watch))
+    let answer = try host.checkingSlots(Self.name) { tracker in
+      try once.answer(in: try Writer(engine, database, coder: host.coder, watch: tracker)) {
+        try ExactForm.answer(try perform(in: engine, database: database, record, for: host, tracker: tracker))
       }
     }
     return try CommandValue.output(Output.self, in: Reply(answer), of: Self.name)

@@ -121,7 +121,7 @@ extension TernError {
     TernError(.unknownCommand, "\(type.name) is not registered: call register(\(type).self) on every instance")
   }
 
-  /// Arguments have no place for a version, so its migration would never run.
+  /// Arguments cannot carry a version, so a versioned type's migration would never run.
   package static func versioned(_ type: any CustomCommand.Type) -> TernError? {
     guard CodingKind(of: type) == .versioned else { return nil }
     return TernError(

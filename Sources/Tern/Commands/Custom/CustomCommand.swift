@@ -1,7 +1,8 @@
 internal import TernEngine
 
-/// A command that your program defines. It runs as one transaction on the leader, and its changes are replicated.
-/// A ``Procedure`` is the shorter spelling. Use this one to declare ``keys``, or to describe a command to clients.
+/// A command that your program defines. It runs as one transaction on the leader, and its changes are replicated. A
+/// ``Procedure`` does the same with less code. Use this protocol if you need to declare ``keys``, or to describe the
+/// command to clients.
 ///
 /// ```swift
 /// struct Release: CustomCommand {
@@ -23,32 +24,32 @@ internal import TernEngine
 /// let isReleased = try await store.run(Release(lock: "report", token: 7))
 /// ```
 ///
-/// If ``run(_:)`` throws, its changes are undone. Redis clients call it by its ``name``, with the properties as
-/// arguments in their order: `SHOP.RELEASE report 7`. See <doc:CustomCommands>.
+/// If ``run(_:)`` throws, its changes are undone. Redis clients call the command by its ``name``, and pass its
+/// properties as arguments, in order: `SHOP.RELEASE report 7`. See <doc:CustomCommands>.
 ///
 /// A structure in an argument or a result can have defaults and a version, but loses the fields that the leader does
 /// not know. A `Date` that travels between instances may change by 0.2 µs. A command that takes longer than
 /// ``Node/Configuration/longestClosure`` is logged.
 public protocol CustomCommand<Output>: Codable, Sendable, _CheckedCommandDeclarations {
-  /// The result. Clients get a `Bool` as 1 or 0, numbers, texts and ``Bytes`` as they are, nil as null, an array as an
-  /// array, and a structure as JSON.
+  /// The type of the command's result. Redis clients receive a `Bool` as 1 or 0; numbers, strings and ``Bytes`` as they
+  /// are; nil as null; an array as an array; and a structure as JSON.
   associatedtype Output: Codable & Sendable
 
-  /// The name for clients, which is not case-sensitive. It needs a dot. The default is the type's name with its module:
-  /// `SHOP.RELEASE`.
+  /// The name by which Redis clients call the command. It must contain a dot, and is not case-sensitive. The default is
+  /// the module's name followed by the type's name, such as `SHOP.RELEASE`.
   static var name: String { get }
 
-  /// One sentence for `COMMAND DOCS`. Empty by default.
+  /// A one-sentence description of the command, which `COMMAND DOCS` shows. It is empty by default.
   static var summary: String { get }
 
-  /// The keys that the command reads or writes. To call it, a user needs the right to each of them. `COMMAND GETKEYS`
-  /// shows them to clients. None by default: then the right to call the command is enough.
+  /// The keys that the command reads or writes. To call the command, a user needs permission for each of these keys.
+  /// `COMMAND GETKEYS` shows them to clients. By default there are none, and permission to call the command is enough.
   ///
   /// The property may also be static, or an array or a set of strings, of ``Key``s or of other ``KeyspaceBytes``.
   var keys: [Bytes] { get }
 
-  /// Does the work, on the leader, under the node's lock. Keep it short, and use `db` instead of the node.
-  /// ``Writer/now`` does not change while it runs.
+  /// Executes the command on the leader, while the node's lock is held. Keep it short, and access the data through `db`
+  /// instead of the node. ``Writer/now`` does not change while the command runs.
   ///
   /// - Throws: any error. Everything is undone, and the caller gets a ``TernError`` with its text. To tell errors
   ///   apart, return an `enum` instead, or throw a ``TernError`` with a ``TernError/serverCode`` of your own.
@@ -56,11 +57,13 @@ public protocol CustomCommand<Output>: Codable, Sendable, _CheckedCommandDeclara
 }
 
 extension CustomCommand {
-  /// `SHOP.RELEASE` for the type `Release` of the module `Shop`.
+  /// The default name of a command, made of its module and its type: `SHOP.RELEASE` for the type `Release` of the
+  /// module `Shop`.
   public static var name: String { CommandName.of(String(reflecting: Self.self)) }
-  /// Nothing.
+  /// The default description of a command for `COMMAND DOCS`, which is empty.
   public static var summary: String { "" }
-  /// None, unless the type declares `keys` in another form.
+  /// The default keys of a command. The array is empty, unless the type declares `keys` in another form, such as a
+  /// static property or an array of strings.
   public var keys: [Bytes] { otherwiseDeclaredKeys }
 }
 
@@ -77,20 +80,21 @@ enum CommandName {
 }
 
 extension Writer {
-  /// Runs a command of the program as a part of this closure, like a function: if it throws and the closure catches the
-  /// error, what the command has changed before stays. It need not be registered.
+  /// Runs a custom command as part of this closure, like an ordinary function call. If the command throws and the
+  /// closure catches the error, the changes that the command has already made are kept. The command need not be
+  /// registered.
   @discardableResult
   public borrowing func run<Command: CustomCommand>(_ command: Command) throws -> Command.Output {
     try command.run(self)
   }
 
-  /// The name of the user whose client called the current command; nil if the program itself did. For calls that
-  /// another node forwarded to the leader, it is the user that the nodes log in as.
+  /// The name of the user whose client called the current command, or nil if the program itself made the call. For a
+  /// call that another node forwarded to the leader, this is the user that the nodes log in as.
   public var caller: String? { database.engine.caller.map { String(decoding: $0, as: UTF8.self) } }
 }
 
 extension KeyspaceCommand {
-  /// A command of the program, for the calls that take a ``KeyspaceCommand``.
+  /// Wraps a custom command, so that it can be passed to the calls that take a ``KeyspaceCommand``.
   ///
   /// - Throws: ``TernError/Code/notEncodable``.
   @_disfavoredOverload

@@ -3,8 +3,9 @@ internal import TernEngine
 internal import TernNode
 
 extension KeyspaceLeading {
-  /// Runs a command of the program at most once for `id`, even if its answer was lost: the call is repeated until there
-  /// is an answer, and a repeated call gets the answer of the first. See ``Leader/run(_:once:rememberedFor:)``.
+  /// Runs a custom command at most once for `id`, and remembers its result for one hour. If the reply is lost, the call
+  /// is repeated until a reply arrives, and a repeated call gets the result of the first call. See
+  /// ``Leader/run(_:once:rememberedFor:)``.
   @discardableResult
   public func run<Command: CustomCommand>(_ command: Command, once id: some KeyspaceBytes) async throws
     -> Command.Output
@@ -14,12 +15,12 @@ extension KeyspaceLeading {
 }
 
 extension Leader {
-  /// Runs a command of the program on the leader, which must know it (``Node/register(_:)``). Returns when the result
-  /// is as durable as ``durability`` says: in a cluster with a quorum, no failover can undo it.
+  /// Runs a custom command on the leader, where it must be registered (``Node/register(_:)``). Returns when the result
+  /// is as durable as ``durability`` requires. In a cluster with a quorum, no failover can undo it then.
   ///
-  /// - Throws: as ``run(_:)``. An error of the command is a ``TernError`` with its text, also if this node leads;
-  ///   nothing was changed then. ``TernError/Code/unknownCommand``: the command is not registered, here or on the
-  ///   leader.
+  /// - Throws: the errors of ``run(_:)``. If the command throws, nothing is changed, and the caller gets a
+  ///   ``TernError`` with the error's text, even if this node leads. ``TernError/Code/unknownCommand`` means that the
+  ///   command is not registered, here or on the leader.
   @discardableResult
   public func run<Command: CustomCommand>(_ command: Command) async throws -> Command.Output {
     try await following {
@@ -29,15 +30,16 @@ extension Leader {
     }
   }
 
-  /// Runs a command of the program at most once for `id`. If the answer is lost, the call is repeated until ``limit``
-  /// is over, and you may repeat it later: once the command has run, a call with the same id gets its answer and
-  /// changes nothing. A command that has thrown has changed nothing, and runs again.
+  /// Runs a custom command at most once for `id`. If the reply is lost, the call is repeated until ``limit`` has
+  /// passed, and you may repeat it again later. Once the command has run, a call with the same id gets the stored
+  /// result and changes nothing. A command that threw has changed nothing, so it runs again.
   ///
   /// - Parameters:
-  ///   - id: belongs to this command with these arguments. With other arguments, the call throws
+  ///   - id: identifies this command with these arguments. Reusing it with other arguments throws
   ///     ``TernError/Code/other``.
-  ///   - lifetime: how long the answer is kept, under a key of its own.
-  /// - Throws: as ``run(_:)``. ``TernError/Code/outcomeUnknown``: there was no answer within ``limit``; call again.
+  ///   - lifetime: how long the result is kept. It is stored under a key of its own.
+  /// - Throws: the errors of ``run(_:)``. ``TernError/Code/outcomeUnknown``: there was no answer within ``limit``; call
+  ///   again.
   @discardableResult
   public func run<Command: CustomCommand>(
     _ command: Command, once id: some KeyspaceBytes, rememberedFor lifetime: Duration

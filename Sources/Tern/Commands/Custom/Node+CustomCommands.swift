@@ -5,8 +5,8 @@ internal import TernEngine
 internal import TernNode
 
 extension Node {
-  /// Makes commands of the program known to this node, and to its clients. Do this on every instance, before
-  /// ``start()`` or later. Types that are already registered are ignored.
+  /// Registers custom commands with this node, so that the program and Redis clients can call them. Do this on every
+  /// instance, before or after ``start()``. Types that are already registered are ignored.
   ///
   /// If the ``CustomCommand/name`` of a command is invalid or taken, ``start()`` throws. If the node has already
   /// started, an error is logged, and calls of the command throw ``TernError/Code/configuration``.
@@ -19,11 +19,11 @@ extension Node {
     }
   }
 
-  /// Runs a command of the program here, on the caller's thread, as ``write(database:fileID:line:_:)`` runs a closure:
-  /// on a node that leads, and without waiting for others. ``Leader/run(_:)`` works on every node, and returns when the
-  /// result is safe.
+  /// Runs a custom command on this node, on the caller's thread. Like ``write(database:fileID:line:_:)``, it works only
+  /// on a node that leads, and does not wait for other nodes. In contrast, ``Leader/run(_:)`` works on every node, and
+  /// returns when the result is durable.
   ///
-  /// - Throws: errors of the command; ``TernError/Code/unknownCommand`` if it is not registered; as
+  /// - Throws: errors of the command; ``TernError/Code/unknownCommand`` if it is not registered; the errors of
   ///   ``write(database:fileID:line:_:)``.
   @discardableResult
   public func run<Command: CustomCommand>(_ command: Command, database: Int) throws -> Command.Output {

@@ -12,7 +12,8 @@ extension NodeLeading {
       if let invalid: TernError = batch.invalid { throw invalid }
       batch.isTransaction = true
       do {
-        let replies: [Result<Reply, TernError>] = try await host.commit(CommandWrite(batch, options: host.commitOptions)).replies
+        let write = CommandWrite(batch, options: host.commitOptions)
+        let replies: [Result<Reply, TernError>] = try await host.commit(write).replies
         guard replies.count == 2 else { throw TernError(.other, "\(First.name) gave no reply").after(write: true) }
         return (try First.output(in: replies[0].get()), try? Second.output(in: replies[1].get()))
       } catch let error as TernError {

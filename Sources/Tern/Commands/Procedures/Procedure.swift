@@ -20,7 +20,8 @@ public struct Procedure<each Argument: Codable & Sendable, Output>: Sendable {
   private let readResult: @Sendable (Reply) throws -> Output
   fileprivate let body: Body
 
-  /// The name for Redis clients, in upper case: `APP.PAY` for a procedure that was declared as `pay`.
+  /// The name by which Redis clients call the procedure, in upper case: `APP.PAY` for a procedure that was declared as
+  /// `pay`.
   public var name: String { caller.definition.name }
 
   /// Declares the procedure on the instance of `store`.
@@ -41,8 +42,8 @@ public struct Procedure<each Argument: Codable & Sendable, Output>: Sendable {
     readResult = { [name = definition.name] reply in try form.read(reply, name) }
   }
 
-  /// Runs the procedure on the leader. It returns when the changes are durable, and this instance shows them. They are
-  /// applied once, also if the leader fails meanwhile.
+  /// Runs the procedure on the leader. The call returns when the changes are durable and visible on this instance. They
+  /// are applied exactly once, even if the leader fails during the call.
   ///
   /// - Throws: an error of the procedure, which has then changed nothing. A `Codable` error keeps its type, and any
   ///   other arrives as a ``TernError`` with its text. ``TernError/Code/unknownCommand``: the leader lacks the
@@ -55,13 +56,15 @@ public struct Procedure<each Argument: Codable & Sendable, Output>: Sendable {
     return try readResult(try await caller.call(words, once: nil, at: CallSite(fileID, line)))
   }
 
-  /// Runs the procedure at most once for `id`, so that a client may repeat its request. Once it has run, a call with
-  /// the same id gets its result and changes nothing, on any instance. A procedure that has thrown runs again.
+  /// Runs the procedure at most once for `id`, so that a client may safely repeat its request. Once the procedure has
+  /// run, a call with the same id, on any instance, gets the stored result and changes nothing. A procedure that threw
+  /// runs again.
   ///
   /// - Parameters:
-  ///   - id: belongs to this procedure with these arguments. With others, the call throws ``TernError/Code/other``.
-  ///   - lifetime: how long the result is kept, under a key of its own.
-  /// - Throws: as without an id. After ``TernError/Code/outcomeUnknown``, call again.
+  ///   - id: identifies this procedure with these arguments. Reusing it with other arguments throws
+  ///     ``TernError/Code/other``.
+  ///   - lifetime: how long the result is kept, one hour by default. It is stored under a key of its own.
+  /// - Throws: the same errors as a call without an id. After ``TernError/Code/outcomeUnknown``, call again.
   @discardableResult
   public nonisolated(nonsending) func callAsFunction(
     _ arguments: repeat each Argument, once id: some KeyspaceBytes, rememberedFor lifetime: Duration = .seconds(3600),
@@ -80,8 +83,9 @@ public struct Procedure<each Argument: Codable & Sendable, Output>: Sendable {
 }
 
 extension Writer {
-  /// Runs a procedure as a part of this transaction. If it throws, none of its changes stay, even if you catch the
-  /// error. If both it and the transaction had written by then, the whole transaction fails.
+  /// Runs a procedure as part of this transaction. If the procedure throws, none of its changes are kept, even if you
+  /// catch the error. If both the procedure and the enclosing transaction had already written, the whole transaction
+  /// fails.
   @discardableResult
   public borrowing func run<each Argument, Output>(
     _ procedure: Procedure<repeat each Argument, Output>, _ arguments: repeat each Argument

@@ -26,7 +26,8 @@ struct ProcedureCaller: Sendable {
       return try await store.measuring(definition.name, at: site) {
         try await store.backend.route { host in
           let batch = try ForwardedBatch(words: words, once: once, host.commandTable)
-          return try Node.result(try await host.commit(CommandWrite(batch, options: host.commitOptions)).replies.first).get()
+          let write = CommandWrite(batch, options: host.commitOptions)
+          return try Node.result(try await host.commit(write).replies.first).get()
         } there: { cluster in
           try await run(words, once: once, on: cluster)
         }

@@ -1,24 +1,24 @@
 internal import TernEngine
 
-/// The result of `bfInfo`.
+/// The size and settings of a Bloom filter, as `bfInfo` returns them.
 public struct BloomFilterInfo: Hashable, Sendable {
   /// The number of items that fit before the filter grows, or is full.
   public var capacity: Int
-  /// The bytes that the filter needs when it is full.
+  /// The number of bytes that the filter needs when it is full.
   public var size: Int
   /// The number of sub-filters. Each one makes a lookup slower.
   public var filterCount: Int
-  /// The number of items that the filter has taken as new.
+  /// The number of items that were added, not counting those that the filter considered already present.
   public var itemCount: Int
-  /// The factor between the capacities of two sub-filters; nil if the filter does not grow.
+  /// The factor by which each new sub-filter's capacity exceeds the previous one's, or nil if the filter does not grow.
   public var expansion: Int?
 }
 
 /// A part of a Bloom filter: the result of `bfScandump`, and the arguments of `bfLoadchunk`.
 public struct BloomFilterChunk: Hashable, Sendable {
-  /// Pass it to the next call of `bfScandump`.
+  /// The position in the dump after this chunk. Pass it to the next call of `bfScandump`.
   public var iterator: Int
-  /// The bytes.
+  /// The bytes of this part of the filter.
   public var data: Bytes
 }
 

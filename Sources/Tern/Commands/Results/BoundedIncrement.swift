@@ -1,10 +1,10 @@
-/// The result of `increx`.
+/// The result of `increx`: the number at the key after the command, and the amount by which it changed.
 public struct BoundedIncrement: Hashable, Sendable {
-  /// The number at the key now; `.as(Int.self)` or `.as(Double.self)` reads it.
+  /// The number at the key after the command. Read it with `.as(Int.self)` or `.as(Double.self)`.
   public var value: Bytes
-  /// The change: `0` if a bound or a condition prevented it.
+  /// The amount by which the number changed. It is `0` if a bound or a condition prevented the change.
   public var applied: Bytes
-  /// A number and its change.
+  /// Creates a result from the new number and the amount by which it changed.
   public init(value: Bytes, applied: Bytes) {
     self.value = value
     self.applied = applied

@@ -1,12 +1,12 @@
-/// The result of `sort`, `georadius` and `georadiusbymember`: the elements, or, with a key to store them at, their
-/// number.
+/// The result of `sort`, `georadius` and `georadiusbymember`. It holds the elements that were found or, if the command
+/// was told to store them at a key, their number.
 public enum FoundOrStored<Element: Hashable & Sendable>: Hashable, Sendable {
-  /// In the order of the command.
+  /// The command returned these elements, in this order.
   case found([Element])
-  /// The number of elements that were stored. If it is 0, the key does not exist.
+  /// The command stored this many elements at the destination key. If the number is 0, that key does not exist.
   case stored(Int)
 
-  /// The elements; nil if they were stored.
+  /// The elements that the command returned, or nil if it stored them at a key instead.
   public var found: [Element]? {
     switch self {
     case .found(let elements): elements
@@ -14,7 +14,7 @@ public enum FoundOrStored<Element: Hashable & Sendable>: Hashable, Sendable {
     }
   }
 
-  /// How many elements were stored; nil if they were returned.
+  /// The number of elements that the command stored, or nil if it returned them instead.
   public var stored: Int? {
     switch self {
     case .found: nil

@@ -1,19 +1,19 @@
 /// A library of functions, as `functionList` returns it.
 public struct FunctionLibraryInfo: Hashable, Sendable {
-  /// The name in the first line of its source.
+  /// The library's name, as declared in the first line of its source.
   public var name: Bytes
-  /// Its functions.
+  /// The functions that the library registers.
   public var functions: [Function]
-  /// The source, with `withcode`.
+  /// The library's source code, or nil unless `withcode` was requested.
   public var code: Bytes?
 
-  /// A function that can be called.
+  /// A callable function of a library.
   public struct Function: Hashable, Sendable {
     /// The function's name.
     public var name: Bytes
-    /// The author's description.
+    /// The description that the function's author gave, or nil if there is none.
     public var description: Bytes?
-    /// Flags such as `no-writes`.
+    /// The function's flags, such as `no-writes`.
     public var flags: [Bytes]
   }
 }

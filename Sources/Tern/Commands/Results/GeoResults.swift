@@ -1,27 +1,27 @@
-/// A position on the earth, as exact as the score in a sorted set.
+/// A position on the earth. Its precision is limited, since a sorted set stores it as a score.
 public struct GeoCoordinates: Hashable, Sendable {
-  /// Degrees east.
+  /// The longitude, in degrees east.
   public var longitude: Double
-  /// Degrees north.
+  /// The latitude, in degrees north.
   public var latitude: Double
-  /// Creates a position.
+  /// Creates a position from its longitude and latitude, in degrees.
   public init(longitude: Double, latitude: Double) {
     self.longitude = longitude
     self.latitude = latitude
   }
 }
 
-/// A member that a search found, with the details that were asked for.
+/// A member that a geographic search found, with the details that were requested.
 public struct GeoMatch: Hashable, Sendable {
-  /// The member.
+  /// The name of the member that was found.
   public var member: Bytes
-  /// With `withdist`: how far it is from the centre, in the unit of the search.
+  /// The member's distance from the centre of the search, in the search's unit. It is nil without `withdist`.
   public var distance: Double?
-  /// With `withhash`: the score, which is the number of the member's cell.
+  /// The member's score in the sorted set, which is the geohash of its position. It is nil without `withhash`.
   public var hash: Int?
-  /// With `withcoord`: the position.
+  /// The member's position. It is nil without `withcoord`.
   public var coordinates: GeoCoordinates?
-  /// A member that was found.
+  /// Creates a match from a member and its optional details.
   public init(member: Bytes, distance: Double? = nil, hash: Int? = nil, coordinates: GeoCoordinates? = nil) {
     self.member = member
     self.distance = distance

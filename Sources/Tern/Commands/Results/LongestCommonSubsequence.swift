@@ -1,25 +1,26 @@
-/// The result of `lcs`.
+/// The longest common subsequence of two strings, in the form that was requested from `lcs`.
 public enum LongestCommonSubsequence: Hashable, Sendable {
-  /// The common bytes.
+  /// The bytes of the subsequence, which `lcs` returns without `len` or `idx`.
   case text(Bytes)
-  /// With `len`: the number of common bytes.
+  /// The length of the subsequence in bytes, which `lcs` returns with `len`.
   case length(Int)
-  /// With `idx`: the positions of the common bytes in both strings, from the last to the first, and their total number.
+  /// The ranges that the two strings share, from the last to the first, and the length of the whole subsequence. `lcs`
+  /// returns them with `idx`.
   case matches([Match], length: Int)
 
-  /// A run of bytes that both strings have.
+  /// A run of consecutive bytes that occurs in both strings.
   public struct Match: Hashable, Sendable {
-    /// The position in the first string, from 0.
+    /// The byte offsets of the run in the first string, counted from 0.
     public var first: ClosedRange<Int>
-    /// The position in the second string.
+    /// The byte offsets of the run in the second string, counted from 0.
     public var second: ClosedRange<Int>
-    /// Creates a run.
+    /// Creates a match from the run's byte offsets in the two strings.
     public init(first: ClosedRange<Int>, second: ClosedRange<Int>) {
       self.first = first
       self.second = second
     }
 
-    /// In bytes.
+    /// The length of the run, in bytes.
     public var length: Int { first.count }
   }
 }
@@ -32,10 +33,10 @@ extension Reply {
       let matches = try field("matches", call).list(call) {
         (match) throws(TernError) -> LongestCommonSubsequence.Match in
         // With `withmatchlen` there is a third element, which follows from the positions.
-        guard let places = match.elements, places.count == 2 || places.count == 3 else {
+        guard let ranges = match.elements, ranges.count == 2 || ranges.count == 3 else {
           throw match.unexpected("two places", call)
         }
-        return .init(first: try places[0].asRange(call), second: try places[1].asRange(call))
+        return .init(first: try ranges[0].asRange(call), second: try ranges[1].asRange(call))
       }
       return .matches(matches, length: try field("len", call).asInteger(call))
     default: return .text(try asBytes(call))

@@ -1,10 +1,10 @@
 /// Elements that a command popped from the first non-empty key.
 public struct Popped<Value: Hashable & Sendable>: Hashable, Sendable {
-  /// The key.
+  /// The key that the elements were popped from.
   public var key: Bytes
-  /// The element or member, or an array of several.
+  /// The element or member that was popped, or an array if the command pops several.
   public var value: Value
-  /// Creates a result.
+  /// Creates a result from a key and the value that was popped from it.
   public init(key: Bytes, value: Value) {
     self.key = key
     self.value = value

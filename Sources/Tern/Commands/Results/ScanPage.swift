@@ -1,11 +1,11 @@
 /// One page of `scan`, `sscan`, `hscan` or `zscan`. Elements that exist during the whole scan are returned at least
 /// once, and perhaps more often.
 public struct ScanPage<Items: Hashable & Sendable>: Hashable, Sendable {
-  /// The cursor for the next call; 0 at the end. Servers use all 64 bits, so it can be negative.
+  /// The cursor to pass to the next call, or 0 if the scan is complete. Servers use all 64 bits, so it can be negative.
   public var cursor: Int
-  /// The page's elements. A page may be empty although there are more.
+  /// The page's elements. A page may be empty even though the scan is not complete.
   public var items: Items
-  /// Creates a page.
+  /// Creates a page from its elements and the cursor for the next call.
   public init(cursor: Int, items: Items) {
     self.cursor = cursor
     self.items = items
@@ -17,12 +17,12 @@ public struct ScanPage<Items: Hashable & Sendable>: Hashable, Sendable {
 
 /// Fields of a hash, with or without values: the result of `hrandfield` and `hscan`.
 public enum HashFields: Hashable, Sendable {
-  /// From `hrandfield` without `withvalues`, or `hscan` with `novalues`.
+  /// Only the names of the fields, as `hrandfield` returns them without `withvalues`, and `hscan` with `novalues`.
   case names([Bytes])
-  /// With their values.
+  /// The fields together with their values.
   case fields([KeyspaceContent.Field])
 
-  /// The names of the fields, in both cases. O(n) if there are values.
+  /// The names of the fields, whether or not their values were requested. O(n) if there are values.
   public var names: [Bytes] {
     switch self {
     case .names(let names): names
@@ -30,7 +30,7 @@ public enum HashFields: Hashable, Sendable {
     }
   }
 
-  /// The fields with their values; nil if those were not asked for.
+  /// The fields with their values, or nil if the values were not requested.
   public var fields: [KeyspaceContent.Field]? {
     switch self {
     case .names: nil

@@ -1,11 +1,11 @@
 /// Members of a sorted set, with or without scores: the result of `zrange`, `zrandmember` and similar commands.
 public enum SortedSetMembers: Hashable, Sendable {
-  /// Without `withscores`.
+  /// Only the members, as a command returns them without `withscores`.
   case members([Bytes])
-  /// With `withscores`.
+  /// The members with their scores, as a command returns them with `withscores`.
   case scored([KeyspaceContent.Scored])
 
-  /// The members, in both cases, in the order of the reply. O(n) if there are scores.
+  /// The members in the order of the reply, whether or not their scores were requested. O(n) if there are scores.
   public var members: [Bytes] {
     switch self {
     case .members(let members): members
@@ -13,7 +13,7 @@ public enum SortedSetMembers: Hashable, Sendable {
     }
   }
 
-  /// The members with their scores; nil if those were not asked for.
+  /// The members with their scores, or nil if the scores were not requested.
   public var scored: [KeyspaceContent.Scored]? {
     switch self {
     case .members: nil
@@ -24,25 +24,26 @@ public enum SortedSetMembers: Hashable, Sendable {
 
 /// The rank of a member in its sorted set.
 public struct MemberRank: Hashable, Sendable {
-  /// From 0.
+  /// The member's position in the requested order, counted from 0.
   public var rank: Int
-  /// Nil without `withscore`.
+  /// The member's score, or nil unless `withscore` was requested.
   public var score: Double?
-  /// Creates a rank.
+  /// Creates a result from a member's rank and, optionally, its score.
   public init(rank: Int, score: Double? = nil) {
     self.rank = rank
     self.score = score
   }
 }
 
-/// The result of `zadd`.
+/// The result of `zadd`: a number of members, or the new score if `increment` was set.
 public enum ScoreChange: Hashable, Sendable {
-  /// How many members are new; with `change`, how many are new or have another score.
+  /// The number of members that were added. With `change`, it also counts the members whose score changed.
   case count(Int)
-  /// With `increment`: the new score; nil if a condition prevented the change.
+  /// The member's new score, which `zadd` returns with `increment`. It is nil if a condition prevented the change.
   case score(Double?)
 
-  /// How many members are new, or changed; nil with `increment`.
+  /// The number of members that were added, plus those that were updated if `change` was set. It is nil with
+  /// `increment`.
   public var count: Int? {
     switch self {
     case .count(let count): count
@@ -50,7 +51,7 @@ public enum ScoreChange: Hashable, Sendable {
     }
   }
 
-  /// The new score with `increment`; nil without it, or if a condition prevented the change.
+  /// The member's new score. It is nil without `increment`, or if a condition prevented the change.
   public var score: Double? {
     switch self {
     case .count: nil

@@ -4,62 +4,64 @@
   public import Foundation
 #endif
 
-/// The result of `xinfoStream`.
+/// The state of a stream, as `xinfoStream` returns it.
 public struct StreamInfo: Hashable, Sendable {
-  /// The number of entries.
+  /// The number of entries in the stream.
   public var length: Int
-  /// The number of blocks that hold them.
+  /// The number of blocks in which the stream's entries are stored.
   public var radixTreeKeys: Int
-  /// The number of nodes in the index of the blocks.
+  /// The number of nodes in the index over the stream's blocks of entries.
   public var radixTreeNodes: Int
-  /// The highest id that was ever assigned.
+  /// The highest id that the stream has ever assigned to an entry.
   public var lastGeneratedID: Bytes
   /// The highest id of an entry that was removed; `0-0` if none was.
   public var maxDeletedEntryID: Bytes
-  /// How many entries were ever added.
+  /// The number of entries that were ever added to the stream, including those that were removed since.
   public var entriesAdded: Int
   /// The lowest id in the stream; `0-0` if it is empty.
   public var recordedFirstEntryID: Bytes
-  /// Details that depend on `fullBlock`.
+  /// The stream's entries and consumer groups: a summary, or the details if `fullBlock` was passed.
   public var content: Content
 
-  /// Entries and groups of a stream.
+  /// The entries and consumer groups of a stream, as a summary or in detail.
   public enum Content: Hashable, Sendable {
-    /// Without `fullBlock`. The entries are nil if the stream is empty.
+    /// The summary that is returned without `fullBlock`: the number of groups, and the first and last entries. Both
+    /// entries are nil if the stream is empty.
     case summary(groupCount: Int, firstEntry: KeyspaceContent.Entry?, lastEntry: KeyspaceContent.Entry?)
-    /// With `fullBlock`: all groups, and as many entries as it asks for, from the lowest id.
+    /// The details that are returned with `fullBlock`: all groups, and the requested number of entries, starting at the
+    /// lowest id.
     case full(entries: [KeyspaceContent.Entry], groups: [Group])
   }
 
-  /// A group of consumers.
+  /// The details of one consumer group of a stream.
   public struct Group: Hashable, Sendable {
-    /// Its name.
+    /// The group's name.
     public var name: Bytes
-    /// The highest id that was delivered.
+    /// The highest id that was delivered to the group's consumers.
     public var lastDeliveredID: Bytes
-    /// The number of entries read; nil if it is unknown.
+    /// The number of entries that the group has read, or nil if it is unknown.
     public var entriesRead: Int?
-    /// The number of entries that were not delivered yet; nil if it is unknown.
+    /// The number of entries that have not been delivered to the group yet, or nil if it is unknown.
     public var lag: Int?
-    /// The number of entries that were delivered and not acknowledged.
+    /// The number of entries that were delivered to the group and not acknowledged.
     public var pendingCount: Int
-    /// As many of those as `fullBlock` asks for, by id.
+    /// The group's unacknowledged entries in order of id, up to the number that `fullBlock` requests.
     public var pending: [Delivery]
-    /// Its consumers.
+    /// The consumers that belong to the group.
     public var consumers: [Consumer]
   }
 
-  /// A consumer of a group.
+  /// The details of one consumer in a stream's consumer group.
   public struct Consumer: Hashable, Sendable {
-    /// Its name.
+    /// The consumer's name.
     public var name: Bytes
-    /// When it last tried to read or to claim entries.
+    /// When the consumer last tried to read or to claim entries.
     public var seenAt: Date
-    /// When it last received an entry; nil if it never has, or if the server does not say.
+    /// When the consumer last received an entry. It is nil if that never happened, or if the server does not report it.
     public var activeAt: Date?
-    /// The number of entries that it has not acknowledged.
+    /// The number of entries that the consumer has received and not acknowledged.
     public var pendingCount: Int
-    /// As many of those as `fullBlock` asks for, by id.
+    /// The consumer's unacknowledged entries in order of id, up to the number that `fullBlock` requests.
     public var pending: [Delivery]
   }
 
@@ -67,40 +69,41 @@ public struct StreamInfo: Hashable, Sendable {
   public struct Delivery: Hashable, Sendable {
     /// The entry's id.
     public var id: Bytes
-    /// The consumer that received it last.
+    /// The name of the consumer that last received the entry.
     public var consumer: Bytes
-    /// The time of the last delivery.
+    /// When the entry was last delivered.
     public var deliveredAt: Date
-    /// The number of deliveries.
+    /// How many times the entry has been delivered.
     public var deliveryCount: Int
   }
 }
 
-/// A group in the result of `xinfoGroups`.
+/// The state of one consumer group of a stream, as `xinfoGroups` returns it.
 public struct StreamGroupInfo: Hashable, Sendable {
-  /// Its name.
+  /// The group's name.
   public var name: Bytes
-  /// The number of consumers.
+  /// The number of consumers in the group.
   public var consumerCount: Int
-  /// The number of entries that were delivered and not acknowledged.
+  /// The number of entries that were delivered to the group and not acknowledged.
   public var pendingCount: Int
-  /// The highest id that was delivered.
+  /// The highest id that was delivered to the group's consumers.
   public var lastDeliveredID: Bytes
-  /// The number of entries read; nil if it is unknown.
+  /// The number of entries that the group has read, or nil if it is unknown.
   public var entriesRead: Int?
-  /// The number of entries that were not delivered yet; nil if it is unknown.
+  /// The number of entries that have not been delivered to the group yet, or nil if it is unknown.
   public var lag: Int?
 }
 
-/// A consumer in the result of `xinfoConsumers`.
+/// The state of one consumer in a stream's consumer group, as `xinfoConsumers` returns it.
 public struct StreamConsumerInfo: Hashable, Sendable {
-  /// Its name.
+  /// The consumer's name.
   public var name: Bytes
-  /// The number of entries that it has not acknowledged.
+  /// The number of entries that the consumer has received and not acknowledged.
   public var pendingCount: Int
-  /// The time since it last tried to read or to claim entries, in whole milliseconds.
+  /// The time since the consumer last tried to read or to claim entries, in whole milliseconds.
   public var idle: Duration
-  /// The time since it last received an entry; nil if it never has, or if the server does not say.
+  /// The time since the consumer last received an entry. It is nil if that never happened, or if the server does not
+  /// report it.
   public var inactive: Duration?
 }
 

@@ -1,5 +1,5 @@
 extension KeyspaceContent.Entry {
-  /// The value of the first field with that name; nil if there is none. O(n) in the fields.
+  /// The value of the entry's first field called `name`, or nil if there is none. O(n) in the number of fields.
   public subscript(_ name: some KeyspaceBytes) -> Bytes? {
     let name = Bytes(name)
     return fields.first { $0.name == name }?.value
@@ -10,24 +10,26 @@ extension KeyspaceContent.Entry {
 public struct StreamEntries: Hashable, Sendable {
   /// The stream's key.
   public var key: Bytes
-  /// By id. An entry without fields was removed from the stream after it had been delivered to the consumer.
+  /// The entries, in order of id. An entry without fields was removed from the stream after it had been delivered to
+  /// the consumer.
   public var entries: [KeyspaceContent.Entry]
-  /// With `minIdleTime`: the earlier deliveries of each entry. Otherwise empty.
+  /// The earlier deliveries of each entry, in the order of `entries`. The array is empty unless `minIdleTime` was
+  /// passed.
   public var deliveries: [Delivery]
-  /// A stream's entries.
+  /// Creates a result from a stream's key, its entries and their earlier deliveries.
   public init(key: Bytes, entries: [KeyspaceContent.Entry], deliveries: [Delivery] = []) {
     self.key = key
     self.entries = entries
     self.deliveries = deliveries
   }
 
-  /// An entry's deliveries before this one.
+  /// How often, and how long ago, an entry was delivered before the current read.
   public struct Delivery: Hashable, Sendable {
-    /// The time since the last delivery, in whole milliseconds; zero if there was none.
+    /// The time since the entry's previous delivery, in whole milliseconds, or zero if there was none.
     public var idle: Duration
-    /// The number of deliveries; 0 for a new entry.
+    /// How many times the entry was delivered before. It is 0 for a new entry.
     public var count: Int
-    /// Creates a value.
+    /// Creates a record of earlier deliveries from their number and the time since the last one.
     public init(idle: Duration, count: Int) {
       self.idle = idle
       self.count = count
@@ -35,14 +37,14 @@ public struct StreamEntries: Hashable, Sendable {
   }
 }
 
-/// The result of `xclaim` and `xautoclaim`.
+/// The stream entries that `xclaim` or `xautoclaim` transferred to a consumer, or only their ids.
 public enum ClaimedEntries: Hashable, Sendable {
-  /// The entries.
+  /// The claimed entries with their fields, as they are returned without `justid`.
   case entries([KeyspaceContent.Entry])
-  /// With `justid`.
+  /// Only the ids of the claimed entries, as they are returned with `justid`.
   case ids([Bytes])
 
-  /// The entries; nil with `justid`.
+  /// The claimed entries with their fields, or nil if `justid` was set.
   public var entries: [KeyspaceContent.Entry]? {
     switch self {
     case .entries(let entries): entries
@@ -50,7 +52,7 @@ public enum ClaimedEntries: Hashable, Sendable {
     }
   }
 
-  /// The ids, in both cases. O(n) if there are entries.
+  /// The ids of the claimed entries, whether or not `justid` was set. O(n) if it was not.
   public var ids: [Bytes] {
     switch self {
     case .entries(let entries): entries.map(\.id)
@@ -59,43 +61,43 @@ public enum ClaimedEntries: Hashable, Sendable {
   }
 }
 
-/// One step of `xautoclaim` through the pending entries.
+/// The result of one call of `xautoclaim`, which scans a group's pending entries in steps.
 public struct AutoClaimed: Hashable, Sendable {
-  /// The start for the next call; `0-0` at the end.
+  /// The id to pass as the start of the next call, or `0-0` if the scan is complete.
   public var next: Bytes
   /// The entries that now belong to the consumer.
   public var claimed: ClaimedEntries
-  /// Ids of entries that are no longer in the stream. They are no longer pending.
+  /// The ids of pending entries that were no longer in the stream. The call has removed them from the pending entries.
   public var deleted: [Bytes]
-  /// Creates a step.
+  /// Creates the result of one step from the next start, the claimed entries and the ids of deleted entries.
   public init(next: Bytes, claimed: ClaimedEntries, deleted: [Bytes]) {
     self.next = next
     self.claimed = claimed
     self.deleted = deleted
   }
 
-  /// Whether this was the last step.
+  /// Whether the scan of the pending entries is complete.
   public var isLast: Bool { next == "0-0" }
 }
 
 /// The result of `xpending`: entries that were delivered and not acknowledged.
 public enum StreamPending: Hashable, Sendable {
-  /// Without filters: of the whole group.
+  /// A summary for the whole group, which `xpending` returns without filters.
   case summary(Summary)
-  /// With filters: entry by entry, by id.
+  /// The individual pending entries in order of id, which `xpending` returns with filters.
   case entries([Entry])
 
   /// A summary of a group's pending entries.
   public struct Summary: Hashable, Sendable {
-    /// The number of entries.
+    /// The number of pending entries in the group.
     public var count: Int
-    /// The lowest id; nil if there is none.
+    /// The lowest id of a pending entry, or nil if no entry is pending.
     public var firstID: Bytes?
-    /// The highest id; nil if there is none.
+    /// The highest id of a pending entry, or nil if no entry is pending.
     public var lastID: Bytes?
-    /// The number of entries by consumer. Consumers without pending entries are missing.
+    /// The number of pending entries for each consumer. Consumers without pending entries are omitted.
     public var countByConsumer: [Bytes: Int]
-    /// Creates a summary.
+    /// Creates a summary of a group's pending entries.
     public init(count: Int, firstID: Bytes?, lastID: Bytes?, countByConsumer: [Bytes: Int]) {
       self.count = count
       self.firstID = firstID
@@ -104,17 +106,17 @@ public enum StreamPending: Hashable, Sendable {
     }
   }
 
-  /// A pending entry.
+  /// A stream entry that was delivered to a consumer and not acknowledged.
   public struct Entry: Hashable, Sendable {
     /// The entry's id.
     public var id: Bytes
-    /// The consumer that received it last.
+    /// The name of the consumer that last received the entry.
     public var consumer: Bytes
-    /// The time since the last delivery, in whole milliseconds.
+    /// The time since the entry was last delivered, in whole milliseconds.
     public var idle: Duration
-    /// The number of deliveries.
+    /// How many times the entry has been delivered.
     public var deliveryCount: Int
-    /// Creates an entry.
+    /// Creates the description of a pending entry.
     public init(id: Bytes, consumer: Bytes, idle: Duration, deliveryCount: Int) {
       self.id = id
       self.consumer = consumer
@@ -123,7 +125,7 @@ public enum StreamPending: Hashable, Sendable {
     }
   }
 
-  /// The summary; nil with filters.
+  /// The summary of the group's pending entries, or nil if `xpending` was called with filters.
   public var summary: Summary? {
     switch self {
     case .summary(let summary): summary
@@ -131,7 +133,7 @@ public enum StreamPending: Hashable, Sendable {
     }
   }
 
-  /// The entries; nil without filters.
+  /// The individual pending entries, or nil if `xpending` was called without filters.
   public var entries: [Entry]? {
     switch self {
     case .summary: nil

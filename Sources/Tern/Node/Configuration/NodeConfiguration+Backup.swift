@@ -9,43 +9,48 @@ internal import TernFormats
   public import Foundation
 #endif
 
-/// A place for backups that is neither a folder nor a remote of rclone. See <doc:Backups>.
+/// A store for backups that your program implements, for destinations other than a folder or an rclone remote. See
+/// <doc:Backups>.
 ///
 /// Objects have plain ASCII names without slashes, are a few megabytes large, and never change. Calls come from several
 /// tasks, and no client waits for them. After an error, or 30 seconds without an answer, the node raises an alarm and
 /// tries again. A call's task is cancelled after five minutes.
 public protocol BackupStore: Sendable {
-  /// The sizes of all objects in bytes, by name. It must include every object whose `write` has returned.
+  /// Returns the size in bytes of every object, by name. The result must include every object whose `write` has
+  /// returned.
   func list() async throws -> [String: Int]
-  /// The bytes of an object.
+  /// Returns the bytes of the object called `name`.
   func read(_ name: String) async throws -> [UInt8]
-  /// Stores an object durably. It must appear whole or not at all.
+  /// Stores an object durably. The object must appear completely or not at all.
   func write(_ name: String, _ bytes: [UInt8]) async throws
-  /// Removes an object.
+  /// Removes the object called `name`.
   func remove(_ name: String) async throws
 }
 
-/// Where a backup is.
+/// Where a backup is stored: in a folder, on an rclone remote, or in a store that the program implements.
 public struct BackupLocation: Sendable {
-  /// A time in which every moment can be restored.
+  /// A span of time within which the backup can restore the data as of any moment.
   public struct Period: Hashable, Sendable {
-    /// From a snapshot to the last change after it.
+    /// The moments that can be restored, from a snapshot to the last change that was backed up after it.
     public let moments: ClosedRange<Date>
-    /// For ``Node/Configuration/Restore/timeline``.
+    /// The name of the timeline that the period belongs to. Pass it as ``Node/Configuration/Restore/timeline`` if
+    /// several timelines contain the same moment.
     public let timeline: String
   }
 
   let path: String
   let store: (any ObjectStore)?
 
-  /// A folder, best on another disk. For a restore it may also be an RDB file, or a copy of a node's directory.
+  /// Returns the location of a folder, which is best kept on another disk. For a restore, the path may also name an RDB
+  /// file, or a copy of a node's directory.
   public static func folder(_ path: String) -> BackupLocation { BackupLocation(path: path, store: nil) }
 
-  /// A remote of rclone with a path, such as `s3:my-bucket/shop`. A `crypt` remote encrypts the backup. The node starts
-  /// the program `rclone`, which must be in the `PATH`. See <doc:Backups#Object-stores-and-encryption>.
+  /// Returns the location of an rclone remote with a path, such as `s3:my-bucket/shop`. A `crypt` remote encrypts the
+  /// backup. The node starts the program `rclone`, which must be in the `PATH`. See
+  /// <doc:Backups#Object-stores-and-encryption>.
   public static func rclone(_ remote: String) -> BackupLocation { BackupLocation(path: "rclone:" + remote, store: nil) }
 
-  /// A store that the program implements.
+  /// Returns a location that keeps the backup in a store that your program implements.
   public static func store(_ store: some BackupStore) -> BackupLocation {
     BackupLocation(path: "store:program", store: BlockingStore(store: store))
   }
@@ -60,9 +65,9 @@ public struct BackupLocation: Sendable {
     return FolderStore(PosixFileSystem(), path)
   }
 
-  /// The periods that can be restored, oldest first.
+  /// Returns the periods that can be restored from this location, oldest first.
   ///
-  /// - Throws: ``TernError/Code/storage`` if the place cannot be listed.
+  /// - Throws: ``TernError/Code/storage`` if the location's contents cannot be listed.
   public func periods() async throws -> [Period] {
     let catalog: BackupCatalog = try await withCheckedThrowingContinuation { continuation in
       let isRunning: Bool = BackgroundThread.run {
@@ -82,20 +87,20 @@ public struct BackupLocation: Sendable {
 }
 
 extension Node.Configuration {
-  /// A continuous backup: snapshots and the log since then. Give all members of a cluster the same one. See
-  /// <doc:Backups>.
+  /// The settings of a continuous backup, which consists of snapshots and the log after them. Give all members of a
+  /// cluster the same settings. See <doc:Backups>.
   public struct Backup: Sendable {
-    /// Where it is written.
+    /// Where the backup is written.
     public var location: BackupLocation
-    /// Every moment of this time can be restored. In whole seconds; zero is no limit.
+    /// How far back the data can be restored, in whole seconds. Zero means no limit.
     public var keep: Duration
-    /// Beyond this many bytes the oldest moments are given up; nil: no limit.
+    /// The maximum size of the backup in bytes, or nil for no limit. Beyond this size, the oldest data are deleted.
     public var byteLimit: Int?
-    /// Whether an empty node restores the latest state from here, unless its cluster is alive.
-    /// ``Node/Configuration/restore`` overrides it.
+    /// Whether a node that starts empty restores the latest state from this backup, unless its cluster is running.
+    /// ``Node/Configuration/restore`` overrides this setting.
     public var restoresWhenEmpty: Bool
 
-    /// A backup to `location`.
+    /// Creates the settings of a backup to `location`. By default it keeps seven days, and has no size limit.
     public init(
       to location: BackupLocation, keep: Duration = .seconds(7 * 86_400), byteLimit: Int? = nil,
       restoresWhenEmpty: Bool = false
@@ -107,26 +112,29 @@ extension Node.Configuration {
     }
   }
 
-  /// Data to start from. They are only used if the node has no files, and no member of its cluster has data.
+  /// The settings for restoring a node's initial data from a backup. They apply only if the node has no files, and no
+  /// member of its cluster has data.
   public struct Restore: Sendable {
-    /// Where they are.
+    /// The location of the backup to restore from.
     public var location: BackupLocation
-    /// nil: the latest state.
+    /// The moment whose data are restored, or nil for the latest state.
     public var moment: Date?
-    /// Needed only if several timelines contain the moment: ``BackupLocation/periods()``.
+    /// The timeline to restore from. It is needed only if several timelines contain the moment, and
+    /// ``BackupLocation/periods()`` lists them.
     public var timeline: String?
-    /// Whether the node only shows that state. It then refuses writes, and ignores its directory, its persistence and
-    /// its backup, so it can run beside the node that writes the backup. See <doc:Backups#Undo-a-mistake>.
+    /// Whether the node only serves the restored data for reading. It then refuses writes, and ignores its directory,
+    /// its persistence and its backup, so it can run beside the node that writes the backup. See
+    /// <doc:Backups#Undo-a-mistake>.
     public var isReadOnly: Bool = false
 
-    /// The state of `location` at `moment`.
+    /// Creates settings that restore the data in `location` as of `moment`, or the latest state if `moment` is nil.
     public init(from location: BackupLocation, at moment: Date? = nil, timeline: String? = nil) {
       self.location = location
       self.moment = moment
       self.timeline = timeline
     }
 
-    /// The state of `location` at `moment`, with ``isReadOnly`` set.
+    /// Returns settings that restore the data in `location` as of `moment` for reading only, with ``isReadOnly`` set.
     public static func readOnly(from location: BackupLocation, at moment: Date? = nil, timeline: String? = nil)
       -> Restore
     {
@@ -167,8 +175,8 @@ extension Node.Configuration {
   }
 
   var storeFinder: StoreFinder {
-    { [backup = backup?.location, restore = restore?.location] place in
-      place == Self.restoreStore ? restore?.store : place == backup?.path ? backup?.store : nil
+    { [backup = backup?.location, restore = restore?.location] path in
+      path == Self.restoreStore ? restore?.store : path == backup?.path ? backup?.store : nil
     }
   }
 }

@@ -17,15 +17,15 @@ extension Node.Configuration {
     let entries: [String]
     private var search: Search?
 
-    /// Names or addresses, as `host` or `host:port`. A name may resolve to many instances. The default port is this
-    /// node's own.
+    /// Finds the instances by host names or addresses, each given as `host` or `host:port`. A name may resolve to many
+    /// instances. The default port is this node's own.
     public static func names(_ names: [String]) -> Discovery { Discovery(entries: names) }
 
-    /// Asks the program, for instance for the entries of a service registry.
+    /// Finds the instances by calling a closure of your program, which can query a service registry, for example.
     ///
-    /// - Parameter search: returns all instances, this one included, as in ``names(_:)``. It is called every few
-    ///   seconds, never twice at a time, and is cancelled after ten seconds. While it throws, no new cluster is
-    ///   founded; a running one is not affected.
+    /// - Parameter search: returns all instances, including this one, in the form that ``names(_:)`` takes. It is
+    ///   called every few seconds, never twice at a time, and is cancelled after ten seconds. While it throws, no new
+    ///   cluster is founded; a running cluster is not affected.
     public static func custom(_ search: @escaping @Sendable () async throws -> [String]) -> Discovery {
       Discovery(entries: [JoinList.byProgram], search: Search(search))
     }
@@ -50,17 +50,24 @@ extension Node.Configuration {
 }
 
 extension Node.Configuration.Cluster {
-  /// A cluster whose instances all have this configuration, and find each other by a name that resolves to all of them.
+  /// Returns the settings of a cluster whose instances find each other by a name that resolves to all of them. Every
+  /// instance uses the same settings.
   ///
   /// - Parameters:
-  ///   - host: as `host` or `host:port`.
+  ///   - host: the name to resolve, as `host` or `host:port`.
   ///   - size: the number of voters: 1, 3, 5 and so on. The cluster is founded when that many instances are running.
   ///   - name: the name by which clients ask sentinels for the primary.
   public static func discovering(_ host: String, size: Int = 3, name: String = "mymaster") -> Self {
     discovering(by: .names([host]), size: size, name: name)
   }
 
-  /// The same for several names, or for the program's own discovery.
+  /// Returns the settings of a cluster whose instances find each other through `discovery`: by several names, or by the
+  /// program's own lookup. Every instance uses the same settings.
+  ///
+  /// - Parameters:
+  ///   - discovery: how the instances find each other.
+  ///   - size: the number of voters: 1, 3, 5 and so on. The cluster is founded when that many instances are running.
+  ///   - name: the name by which clients ask sentinels for the primary.
   public static func discovering(by discovery: Node.Configuration.Discovery, size: Int = 3, name: String = "mymaster")
     -> Self
   {

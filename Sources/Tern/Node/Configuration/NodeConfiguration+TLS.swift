@@ -3,51 +3,53 @@ internal import TernEngine
 extension Node.Configuration {
   /// Certificates for encrypted connections.
   ///
-  /// With them ``Node/Configuration/port`` accepts only TLS, and so does the port of the node's sentinel. With an
-  /// ``authority``, the connections to other nodes are encrypted as well. All files are in PEM format, and renewed ones
-  /// are used without a restart. Needs OpenSSL 3 at run time. See <doc:Access>.
+  /// With these settings, ``Node/Configuration/port`` accepts only TLS, and so does the port of the node's sentinel.
+  /// With an ``authority``, the connections to other nodes are encrypted as well. All files are in PEM format, and
+  /// renewed files are used without a restart. TLS needs OpenSSL 3 at run time. See <doc:Access>.
   public struct TLS: Hashable, Sendable, CustomStringConvertible {
     /// Whether clients must show a certificate that the ``TLS/authority`` has signed.
     public enum ClientCertificates: String, Hashable, Sendable {
-      /// Clients without one are refused.
+      /// Clients without a valid certificate are refused.
       case required = "yes"
-      /// Clients may connect without one, but an invalid one is refused.
+      /// Clients may connect without a certificate, but an invalid certificate is refused.
       case optional
-      /// Clients are not asked for one.
+      /// Clients are not asked for a certificate.
       case ignored = "no"
     }
 
     /// Which servers must show a certificate for the host name or address by which they were reached.
     public enum NameCheck: String, Hashable, Sendable {
-      /// Servers outside the node's own group: those of a ``RedisClusterKeyspace``, a mirror or `MIGRATE`. With
-      /// ``TLS/trustsSystemAuthorities``, all servers.
+      /// Checks the names of servers outside the node's own group: those of a ``RedisClusterKeyspace``, a mirror or
+      /// `MIGRATE`. With ``TLS/trustsSystemAuthorities``, it checks the names of all servers.
       case automatic = "auto"
-      /// Also the primary, other members and sentinels.
+      /// Checks the names of all servers, including the primary, other members and sentinels.
       case always = "yes"
-      /// None: the authority's signature is enough, as in Redis.
+      /// Checks no names. As in Redis, the authority's signature is enough.
       case never = "no"
     }
 
-    /// A file with the node's certificate, followed by any intermediate certificates. Empty: see
-    /// ``client(authority:)``.
+    /// The path of a file with the node's certificate, followed by any intermediate certificates. It is empty if only
+    /// outgoing connections are encrypted: see ``client(authority:)``.
     public var certificate: String
-    /// A file with the certificate's private key.
+    /// The path of a file with the certificate's private key.
     public var key: String
-    /// The password of `key`, if that is encrypted.
+    /// The password of the private key, if the file at `key` is encrypted.
     public var keyPassword: String?
-    /// A file with the certificates of the authorities that sign those of clients and other nodes.
+    /// The path of a file with the certificates of the authorities that sign the certificates of clients and other
+    /// nodes.
     public var authority: String?
     /// Whether clients and other nodes must show a certificate.
     public var clientCertificates: ClientCertificates
-    /// Logs a client in without a password if the common name of its certificate is the name of a user.
+    /// Whether a client is logged in without a password if the common name in its certificate is the name of a user.
     public var logsInByCertificate = false
-    /// Also accepts servers whose certificates the system's authorities have signed. Never applies to the certificates
-    /// of clients.
+    /// Whether the node also accepts servers whose certificates the system's authorities have signed. This never
+    /// applies to the certificates of clients.
     public var trustsSystemAuthorities: Bool = false
     /// Which servers' certificates are checked for their host names.
     public var nameCheck: NameCheck = .automatic
 
-    /// With an authority, clients must show a certificate unless `clientCertificates` says otherwise.
+    /// Creates TLS settings from the paths of PEM files. If there is an `authority`, clients must show a certificate,
+    /// unless `clientCertificates` says otherwise.
     public init(
       certificate: String, key: String, authority: String? = nil, clientCertificates: ClientCertificates? = nil
     ) {
@@ -57,8 +59,8 @@ extension Node.Configuration {
       self.clientCertificates = clientCertificates ?? (authority == nil ? .ignored : .required)
     }
 
-    /// Encrypts connections to servers that ask for no certificate, such as most managed services. A node's own port
-    /// stays unencrypted.
+    /// Returns settings that encrypt only outgoing connections, to servers that ask for no client certificate, such as
+    /// most managed services. A node's own port stays unencrypted.
     ///
     /// - Parameter authority: a file with the authorities that sign the servers' certificates; nil: the system's
     ///   authorities.
@@ -68,7 +70,7 @@ extension Node.Configuration {
       return tls
     }
 
-    /// Without the password.
+    /// A summary of the TLS settings for logs. It omits the key's password.
     public var description: String {
       """
       certificate \(certificate), key \(key), authority \(authority ?? "none"), client certificates \

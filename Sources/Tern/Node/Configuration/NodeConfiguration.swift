@@ -5,68 +5,73 @@ internal import TernNode
 extension Node {
   /// The settings of a node. All other settings of redis.conf can be given in `text` or `file`.
   public struct Configuration: Sendable {
-    /// The data that survive a restart.
+    /// How a node stores its data on disk, which decides what survives a restart.
     public enum Persistence: Hashable, Sendable {
-      /// Nothing.
+      /// The data are kept in memory only, and are lost at a restart.
       case none
-      /// A snapshot file, written at Redis's default save points and at a clean stop.
+      /// The node writes a snapshot file at Redis's default save points, and when it stops cleanly.
       case snapshots
       /// Every write is appended to a log on disk.
       case appendOnly(Sync)
 
       /// When the log is synced to disk.
       public enum Sync: String, Hashable, Sendable {
-        /// Before a write is acknowledged.
+        /// The log is synced to disk before each write is acknowledged.
         case always
-        /// Once a second, on a separate thread.
+        /// The log is synced to disk once a second, on a separate thread.
         case everySecond = "everysec"
-        /// The former name of ``never``. It stays the case, so that a `switch` over all cases still compiles.
+        /// The operating system decides when the log is synced. This is the former name of ``never``. It remains an
+        /// enum case, so that a `switch` over all cases still compiles.
         @available(*, deprecated, renamed: "never")
         case whenTheSystemLikes = "no"
 
-        /// When the operating system decides.
+        /// Tern does not sync the log itself; the operating system decides when it reaches the disk.
         public static var never: Sync { Sync(rawValue: "no") ?? .everySecond }
       }
     }
 
-    /// Another node, by host and port.
+    /// The address of a node: its host and its port.
     public struct Endpoint: Hashable, Sendable {
-      /// A name or an address.
+      /// The node's host name or IP address.
       public var host: String
-      /// Its RESP port.
+      /// The port on which the node serves the Redis protocol (RESP).
       public var port: Int
-      /// The node at this host and port.
+      /// Creates the address of the node at this host and port.
       public init(host: String, port: Int) {
         self.host = host
         self.port = port
       }
     }
 
-    /// Nodes that elect a leader: those that ``discovering(_:size:name:)`` finds, or a fixed list.
+    /// The settings of a cluster, a group of nodes that elect a leader. The nodes are found by
+    /// ``discovering(_:size:name:)``, or given as a fixed list.
     public struct Cluster: Hashable, Sendable {
       /// The name by which clients ask sentinels for the primary.
       public var name: String
-      /// All nodes as `host` or `host:port`, in the same order everywhere. The default port is this node's own. The
-      /// first node leads until a failover.
+      /// The fixed list of all nodes, each as `host` or `host:port`, in the same order on every node. The default port
+      /// is this node's own. The first node leads until a failover.
       public var members: [String]
       /// How many sentinels must consider the leader down before a failover; nil: more than half.
       public var quorum: Int?
-      /// This node's entry in `members`; nil: the one with its port, or with this host's name. With ``discovery``, the
-      /// address at which the others reach it; nil: the one that its connections come from.
+      /// This node's entry in `members`. If nil, it is the entry with this node's port, or with this host's name. With
+      /// ``discovery``, this is the address at which the other nodes reach this node. If nil, they use the address that
+      /// its connections come from.
       public var own: String?
-      /// nil: the node's port plus 20000. The ports of all members' sentinels have the same distance from their nodes'
-      /// ports.
+      /// The port of this node's sentinel. If nil, it is the node's port plus 20000. The difference between the
+      /// sentinel's port and the node's port must be the same on all members.
       public var sentinelPort: Int?
-      /// The failures that a write survives. With nil or `configured` it survives any failover if there are at least
-      /// three members, which requires a directory. `disk` is not allowed here, only in `persistence` and in single
-      /// calls.
+      /// How durable the cluster's writes are, which decides the failures that they survive. With nil or `configured`,
+      /// a write survives any failover if there are at least three members; that requires a directory. `disk` is not
+      /// allowed here: set `persistence`, or ask for it in single calls.
       public var durability: Node.Durability?
-      /// The sentinels consider a node down that is silent for this long. In whole milliseconds.
+      /// How long a node may be silent before the sentinels consider it down, in whole milliseconds. The default is 5
+      /// seconds.
       public var downAfter: Duration = .seconds(5)
-      /// With a quorum, a leader that is silent for this long is replaced. Slow links add to it. In whole milliseconds.
+      /// How long the leader of a quorum may be silent before it is replaced, in whole milliseconds. Slow links
+      /// lengthen this timeout.
       ///
-      /// Until you set it, this returns the least timeout, 600 ms, and the node derives longer ones from the pauses
-      /// that it measures: see <doc:Durability#How-long-does-a-failover-take>.
+      /// Until you set it, this property returns the minimum timeout, 600 ms, and the node derives longer timeouts from
+      /// the pauses that it measures: see <doc:Durability#How-long-does-a-failover-take>.
       public var electionTimeout: Duration {
         get { givenElectionTimeout ?? .milliseconds(600) }
         set { givenElectionTimeout = newValue }
@@ -74,22 +79,24 @@ extension Node {
       var givenElectionTimeout: Duration?
       /// The time limit for the steps of a failover, in whole milliseconds.
       public var failoverTimeout: Duration = .seconds(60)
-      /// How the instances find each other; nil with a fixed list. With both, `members` is the list that the cluster
-      /// had before.
+      /// How the instances find each other, or nil for a fixed list of members. If both are set, `members` is the list
+      /// that the cluster had before it used discovery.
       public var discovery: Discovery?
-      /// With ``discovery``: the number of voters, which is odd. Further instances are stand-bys.
+      /// The number of voters in a cluster with ``discovery``. It must be odd, and is 3 by default. Further instances
+      /// are stand-bys.
       public var size: Int = 3
       /// Whether this instance may vote and lead. Turn it off for workers, one-off commands and canaries: they read and
       /// write like any other instance, and may come and go at any time. That requires ``discovery``.
       public var votes: Bool = true
-      /// With ``discovery``: a voter that has been away for this long is replaced, if a stand-by is ready.
+      /// How long a voter may be unreachable before a stand-by that is ready replaces it. This applies only with
+      /// ``discovery``. The default is 10 seconds.
       public var replaceAfter: Duration = .seconds(10)
       /// The availability zone of this instance. Voters are spread over the zones.
       public var zone: String?
       /// Whether followers pass the writes of Redis clients on to the leader. All instances need the same setting.
       public var forwardsWrites: Bool = false
 
-      /// A cluster of `members`; the other settings keep their defaults.
+      /// Creates the settings of a cluster with a fixed list of `members`. The other settings keep their defaults.
       public init(
         name: String, members: [String], quorum: Int? = nil, own: String? = nil, sentinelPort: Int? = nil,
         durability: Node.Durability? = nil
@@ -103,18 +110,19 @@ extension Node {
       }
     }
 
-    /// The RESP port. 0: the system chooses one, and ``Node/port`` returns it. nil: the port in `file`, or none.
+    /// The port on which the node serves Redis clients. With 0, the system chooses a port, which ``Node/port`` returns.
+    /// If nil, the node uses the port in `file`, or opens no port.
     public var port: Int?
-    /// The addresses to listen on. nil: those in `file`, or 127.0.0.1, or all addresses for a member of a cluster on
-    /// several hosts.
+    /// The addresses to listen on. If nil, the node uses the addresses in `file`. Without those, it listens on
+    /// 127.0.0.1, or on all addresses if it is a member of a cluster that spans several hosts.
     public var addresses: [String]?
-    /// An additional Unix socket.
+    /// The path of a Unix socket on which the node also listens, or nil for none.
     public var unixSocket: String?
     /// The folder for all files. Required for persistence, and created if missing. Two nodes must not share a folder.
     public var directory: String?
-    /// The data that survive a restart. Without a ``directory``, the default is `.none`. With one, it is
-    /// `.appendOnly(.always)` in a cluster with discovery, and otherwise `.appendOnly(.everySecond)`. With a ``file``,
-    /// its directives decide instead.
+    /// How the node stores its data on disk. Without a ``directory``, the default is `.none`. With a directory, the
+    /// default is `.appendOnly(.always)` in a cluster with discovery, and otherwise `.appendOnly(.everySecond)`. If
+    /// there is a ``file``, its directives decide instead.
     public var persistence: Persistence {
       get {
         let sync: Persistence.Sync = cluster?.discovery == nil ? .everySecond : .always
@@ -123,9 +131,9 @@ extension Node {
       set { chosenPersistence = newValue }
     }
     private var chosenPersistence: Persistence?
-    /// A continuous backup; nil: that in `file`, or none.
+    /// The settings of a continuous backup. If nil, the node uses the backup settings in `file`, or makes no backup.
     public var backup: Backup?
-    /// Data for a node that starts empty.
+    /// The backup from which a node that starts empty takes its data.
     public var restore: Restore?
     /// The primary that this node follows; nil: this node is a primary.
     ///
@@ -139,21 +147,23 @@ extension Node {
     /// Another password that this node accepts while ``password`` is being changed. See
     /// <doc:Deploying#Change-the-password>.
     public var secondPassword: String?
-    /// Users besides the default user, which has `password`.
+    /// The users that may connect besides the default user, whose password is `password`.
     public var users: [Node.User] = []
-    /// Certificates for encrypted connections; nil: those in `file`, or no encryption.
+    /// The certificates for encrypted connections. If nil, the node uses the TLS settings in `file`, or no encryption.
     public var tls: TLS?
-    /// The number of event loops that serve clients, from 1 to 128 (`io-threads`); nil: that in `file`, or one. Calls
-    /// from Swift do not use them.
+    /// The number of event loops that serve clients, from 1 to 128 (`io-threads`). If nil, the node uses the number in
+    /// `file`, or one loop. Calls from Swift do not use these loops.
     public var ioThreads: Int?
-    /// A redis.conf to start from. Properties that are set here override it, except `persistence`.
+    /// The path of a redis.conf to start from. Properties that are set in this configuration override the file, except
+    /// `persistence`.
     public var file: String?
-    /// Encodes and decodes the program's own types (``Key``).
+    /// The coder that encodes and decodes the program's own types, for a typed ``Key``. The default is JSON.
     public var coder: any ValueCoder = .json
     /// The default time limit for calls of ``Node/leader``, including the wait for a failover.
     public var leaderTimeout: Duration = .seconds(15)
-    /// The amount of log that is kept in memory for ``Node/changes(matching:from:values:)``, after its first call.
-    /// While less than a quarter of the memory is free, the node keeps at most 1/32 of it.
+    /// The number of bytes of the log that are kept in memory for ``Node/changes(matching:from:values:)``, once that
+    /// method has been called. The default is 64 MiB. While less than a quarter of the memory is free, the node keeps
+    /// at most 1/32 of it.
     public var changeLogBytes = 64 << 20
     /// Sources of function libraries (`#!lua name=…`) that the program calls. The leader loads them into its data, so
     /// they reach the other nodes and the disk. A different library with the same name is replaced. See <doc:Scripts>.
@@ -162,22 +172,24 @@ extension Node {
     public var modules: [NodeModule] = []
     /// How often metrics are sent to swift-metrics (<doc:Operating>); nil: never. Requires the package trait `Metrics`.
     public var metricsInterval: Duration? = .seconds(10)
-    /// The dimension `node` of the metrics. Required if a process has several nodes.
+    /// The value of the dimension `node` on this node's metrics. It is required if a process has several nodes.
     public var metricsLabel: String?
-    /// Closures that block the node for longer than this are logged, and again if they get much worse; nil: never. See
-    /// <doc:SlowCalls>.
+    /// How long a closure may block the node before it is logged, or nil to log none. A closure is logged again if it
+    /// gets much slower. The default is 50 ms. See <doc:SlowCalls>.
     public var longestClosure: Duration? = .milliseconds(50)
-    /// Whether a closure, command or transaction may use keys of several slots, which a Valkey or Redis Cluster does
-    /// not allow: <doc:Growing>. While a mirror runs, its status lists such calls with any setting.
+    /// What happens if a closure, command or transaction uses keys of several hash slots, which a Valkey or Redis
+    /// Cluster does not allow: <doc:Growing>. The check is off by default. While a mirror runs, its status lists such
+    /// calls regardless of this setting.
     public var slotCheck = SlotCheck.off
-    /// Lines of a redis.conf that override everything else.
+    /// Directives in the syntax of redis.conf, one on each line. They override all other settings.
     public var text = ""
     /// Likely mistakes in the environment that these settings come from.
     var slips: [SettingSlip] = []
     /// The variable or key that has set `directory`, and its value.
     var directorySource: (name: String, path: String)?
 
-    /// Takes the settings that most programs need. The others are properties with defaults.
+    /// Creates a configuration with the settings that most programs need, including the persistence. The other settings
+    /// are properties with defaults.
     public init(
       port: Int? = nil, directory: String? = nil, persistence: Persistence, replicaOf: Endpoint? = nil,
       password: String? = nil,
@@ -188,7 +200,8 @@ extension Node {
       self.persistence = persistence
     }
 
-    /// The same, with the default of ``persistence``.
+    /// Creates a configuration with the settings that most programs need, and the default ``persistence``. The other
+    /// settings are properties with defaults.
     public init(
       port: Int? = nil, directory: String? = nil, replicaOf: Endpoint? = nil, password: String? = nil,
       cluster: Cluster? = nil,
@@ -246,8 +259,8 @@ extension Node.Configuration {
 
   /// Whether a member of the cluster is on another host, judging by the names.
   private var spansHosts: Bool {
-    func isHere(_ place: String) -> Bool {
-      Loopback.contains(place) || place.lastIndex(of: ":").map { Loopback.contains(place[..<$0]) } ?? false
+    func isHere(_ address: String) -> Bool {
+      Loopback.contains(address) || address.lastIndex(of: ":").map { Loopback.contains(address[..<$0]) } ?? false
     }
     guard let cluster, !(cluster.members + (cluster.discovery?.entries ?? [])).allSatisfy(isHere) else { return false }
     return addresses.map { !$0.allSatisfy(isHere) } ?? true

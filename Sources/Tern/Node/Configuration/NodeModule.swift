@@ -2,13 +2,13 @@ package import TernEngine
 package import TernNode
 
 /// An optional family of commands, with its types of values: `.json` of the product TernJSON, or `.search` of
-/// TernSearch. A program that does not use a module does not compile it. Name those that it uses in
+/// TernSearch. A program that does not use a module does not compile it. List the modules that your program uses in
 /// ``Node/Configuration/modules``.
 ///
 /// A node without a module refuses data that need it. So give the module to all nodes of a cluster before any of them
 /// uses it.
 public struct NodeModule: Sendable {
-  /// The name in the reply of `MODULE LIST`.
+  /// The module's name, as `MODULE LIST` reports it.
   public let name: String
   fileprivate let commands: NodeModules.Source
 

@@ -7,58 +7,59 @@ extension Node {
   ///
   /// A user without rights may only log in. Later rights override earlier ones.
   public struct User: Sendable, Hashable, CustomStringConvertible {
-    /// As in `AUTH`; without spaces.
+    /// The name with which the user logs in by `AUTH`. It must not contain spaces.
     public var name: String
-    /// Nil: any password will do.
+    /// The user's password. If nil, any password is accepted.
     public var password: String?
-    /// Applied in order.
+    /// The user's rights. They are applied in order, so later rights override earlier ones.
     public var rights: [Right]
 
-    /// A user who is switched on.
+    /// Creates an enabled user with the given password and rights.
     public init(_ name: String, password: String?, _ rights: Right...) {
       self.name = name
       self.password = password
       self.rights = rights
     }
 
-    /// Without the password.
+    /// The user's name and rights as text. The password is omitted.
     public var description: String { "user \(name) \(rights.map(\.rule).joined(separator: " "))" }
 
-    /// One of Redis's ACL rules.
+    /// A rule that grants or denies a user access to commands, keys or channels. It is one of Redis's ACL rules.
     public struct Right: Sendable, Hashable {
       let rule: String
 
-      /// Any rule as Redis writes it, such as `+config|get` or `(+get ~public:*)`.
+      /// Creates a right from any rule in Redis's ACL syntax, such as `+config|get` or `(+get ~public:*)`.
       public init(rule: String) { self.rule = rule }
 
-      /// Keys that match a glob pattern.
+      /// Allows reading and changing the keys that match a glob pattern.
       public static func keys(_ pattern: String) -> Self { Self(rule: "~" + pattern) }
-      /// Keys that may be read, but not changed.
+      /// Allows reading, but not changing, the keys that match a glob pattern.
       public static func keysToRead(_ pattern: String) -> Self { Self(rule: "%R~" + pattern) }
-      /// Keys that may be changed, but not read.
+      /// Allows changing, but not reading, the keys that match a glob pattern.
       public static func keysToWrite(_ pattern: String) -> Self { Self(rule: "%W~" + pattern) }
-      /// Pub/sub channels that match a glob pattern.
+      /// Allows using the pub/sub channels that match a glob pattern.
       public static func channels(_ pattern: String) -> Self { Self(rule: "&" + pattern) }
 
-      /// A command, or a subcommand as `config|get`.
+      /// Allows a command, or a subcommand that is written as `config|get`.
       public static func allow(command name: String) -> Self { Self(rule: "+" + name) }
-      /// The opposite of ``allow(command:)``.
+      /// Forbids a command, or a subcommand that is written as `config|get`.
       public static func refuse(command name: String) -> Self { Self(rule: "-" + name) }
-      /// All commands of a category.
+      /// Allows all commands of a category.
       public static func allow(_ category: Category) -> Self { Self(rule: "+@" + category.rawValue) }
-      /// No command of a category.
+      /// Forbids all commands of a category.
       public static func refuse(_ category: Category) -> Self { Self(rule: "-@" + category.rawValue) }
     }
 
-    /// Redis's groups of commands. `ACL CAT` lists the members of each.
+    /// One of Redis's categories of commands, which a right can allow or forbid as a whole. `ACL CAT` lists the
+    /// commands of each category.
     public enum Category: String, Sendable, CaseIterable {
       /// Every command.
       case all
       /// Commands that administer the server.
       case admin
-      /// Commands for this type of data.
+      /// Commands for bitmaps.
       case bitmap
-      /// Commands that may wait.
+      /// Commands that may block the client while they wait for data.
       case blocking
       /// Commands about the connection itself.
       case connection
@@ -66,33 +67,33 @@ extension Node {
       case dangerous
       /// Commands whose time does not depend on the data.
       case fast
-      /// Commands for this type of data.
+      /// Commands for geographic positions.
       case geo
-      /// Commands for this type of data.
+      /// Commands for hashes.
       case hash
-      /// Commands for this type of data.
+      /// Commands for HyperLogLogs.
       case hyperloglog
       /// Commands for keys of any type.
       case keyspace
-      /// Commands for this type of data.
+      /// Commands for lists.
       case list
-      /// Publishing and subscribing.
+      /// Commands that publish messages or subscribe to them.
       case pubsub
       /// Commands that read keys.
       case read
-      /// Scripts and functions.
+      /// Commands that run or manage scripts and functions.
       case scripting
-      /// Commands for this type of data.
+      /// Commands for sets.
       case set
-      /// All others than the fast ones.
+      /// All commands that are not in the category `fast`.
       case slow
-      /// Commands for this type of data.
+      /// Commands for sorted sets.
       case sortedset
-      /// Commands for this type of data.
+      /// Commands for streams.
       case stream
-      /// Commands for this type of data.
+      /// Commands for strings.
       case string
-      /// `MULTI`, `WATCH` and their kind.
+      /// Commands that control transactions, such as `MULTI` and `WATCH`.
       case transaction
       /// Commands that change keys.
       case write

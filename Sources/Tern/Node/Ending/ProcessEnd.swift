@@ -8,7 +8,7 @@ enum ProcessEnd {
     var nodes: [ObjectIdentifier: NodeEnding] = [:]
     /// The number of nodes that are being stopped, and that the process waits for.
     var stopping = 0
-    var isWatching = false
+    var hasExitHandler = false
   }
   private static let state = Mutex(State())
   /// The process does not wait longer for a node that cannot stop, for example because a closure of the program never
@@ -18,8 +18,8 @@ enum ProcessEnd {
   static func add(_ node: NodeEnding) {
     let isFirst = state.withLock { state in
       state.nodes[ObjectIdentifier(node)] = node
-      defer { state.isWatching = true }
-      return !state.isWatching
+      defer { state.hasExitHandler = true }
+      return !state.hasExitHandler
     }
     if isFirst { CurrentProcess.atExit { ProcessEnd.stopAll() } }
   }

@@ -15,7 +15,7 @@ final class TaskGatherer: Sendable {
     var isRunning: Bool = false
     /// Counts the task's starts and rounds.
     var progress: Int = 0
-    var isWatched: Bool = false
+    var isStallCheckScheduled: Bool = false
   }
 
   private static let stallLimit: Duration = .milliseconds(5)
@@ -40,15 +40,18 @@ final class TaskGatherer: Sendable {
   var isGathering: Bool { state.withLock { $0.isRunning } }
 
   private func add(_ change: (inout State) -> Void) {
-    let (wasRunning, unwatched): (Bool, Int?) = state.withLock { state in
+    let (wasRunning, uncheckedProgress): (Bool, Int?) = state.withLock { state in
       change(&state)
       if !state.isRunning { state.progress &+= 1 }
-      return (exchange(&state.isRunning, with: true), exchange(&state.isWatched, with: true) ? nil : state.progress)
+      return (
+        exchange(&state.isRunning, with: true),
+        exchange(&state.isStallCheckScheduled, with: true) ? nil : state.progress
+      )
     }
     if !wasRunning {
       Task.detached(priority: TaskPriority(rawValue: priority.load(ordering: .relaxed))) { await self.run() }
     }
-    if let unwatched { watch(from: unwatched) }
+    if let uncheckedProgress { scheduleStallCheck(from: uncheckedProgress) }
   }
 
   private func run() async {
@@ -75,15 +78,15 @@ final class TaskGatherer: Sendable {
     }
   }
 
-  private func watch(from progress: Int) {
+  private func scheduleStallCheck(from progress: Int) {
     TaskClock(host.clock).schedule(after: Self.stallLimit) { [self] in
       let present: Int? = state.withLock { state in
-        state.isWatched = !state.resumptions.isEmpty || !state.requests.isEmpty
-        return state.isWatched ? state.progress : nil
+        state.isStallCheckScheduled = !state.resumptions.isEmpty || !state.requests.isEmpty
+        return state.isStallCheckScheduled ? state.progress : nil
       }
       guard let present else { return }
       if present == progress { OwnThreads.shared.run { self.takeOver() } }
-      watch(from: present)
+      scheduleStallCheck(from: present)
     }
   }
 

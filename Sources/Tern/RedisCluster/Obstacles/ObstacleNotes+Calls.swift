@@ -14,21 +14,21 @@ extension ObstacleNotes {
   @inline(never)
   func noteOwnData(_ call: StaticString, at site: CallSite) {
     guard site.isInProgram else { return }
-    add(at: Place(site.file, site.line), "\(site): node.\(call) \(Self.ownData): use node.keyspace")
+    add(at: NoteKey(site.file, site.line), "\(site): node.\(call) \(Self.ownData): use node.keyspace")
   }
 
-  /// For the methods of `Node` that do not know their place.
+  /// For the methods of `Node` that do not know their call site.
   @inline(never)
   func noteOwnData(method: StaticString) {
     let name: String = "\(method)".replacing("fileID:line:", with: "")
-    add(at: Place(method), "node.\(name) \(Self.ownData): use node.keyspace")
+    add(at: NoteKey(method), "node.\(name) \(Self.ownData): use node.keyspace")
   }
 
   @inline(never)
   func noteOwnData(_ request: KeyspaceRequest) {
     guard !request.isAboutNode else { return }
     add(
-      at: Place([request]),
+      at: NoteKey([request]),
       "\(KeyspaceRequest.site(of: [request])): a command of the node \(Self.ownData): use node.keyspace")
   }
 
@@ -39,7 +39,7 @@ extension ObstacleNotes {
   /// For a feature that the target lacks altogether.
   @inline(never)
   func noteMissing(_ feature: StaticString, advice: StaticString) {
-    add(at: Place(feature), "\(feature) are not available after a switch: \(advice)")
+    add(at: NoteKey(feature), "\(feature) are not available after a switch: \(advice)")
   }
 
   func noteChangeFeed() {
@@ -65,7 +65,7 @@ extension ObstacleNotes {
       "a read of '\(collection)' without a ReadConsistency cannot wait for the target: use keyspace.records"
     }
     guard site.isInProgram else { return add(at: .named("read " + collection), text) }
-    add(at: Place(site.file, site.line), "\(site): \(text)")
+    add(at: NoteKey(site.file, site.line), "\(site): \(text)")
   }
 
   func note(_ call: StaticString, of collection: String, advice: StaticString) {
@@ -75,11 +75,11 @@ extension ObstacleNotes {
   // MARK: closures and commands
 
   /// A closure or a custom command has run.
-  func note(_ watch: KeyTracker, of origin: SlotCheck.Origin) {
-    let conflict: (Bytes, Bytes)? = watch.obstacle == nil && !watch.isExempt ? watch.conflict : nil
-    var obstacle: (reason: String, isAboutSlots: Bool)? = watch.obstacle
+  func note(_ tracker: KeyTracker, of origin: SlotCheck.Origin) {
+    let conflict: (Bytes, Bytes)? = tracker.obstacle == nil && !tracker.isExempt ? tracker.conflict : nil
+    var obstacle: (reason: String, isAboutSlots: Bool)? = tracker.obstacle
     if let (first, second) = conflict { obstacle = (TernError.severalSlots(first.array, second.array).message, true) }
-    if watch.singleReadCount > Self.singleReadsMax, !watch.isExempt, obstacle?.isAboutSlots != false {
+    if tracker.singleReadCount > Self.singleReadsMax, !tracker.isExempt, obstacle?.isAboutSlots != false {
       let reads: String = "more than \(Self.singleReadsMax) keys or absent records are read one by one"
       obstacle = ("\(reads), which can exceed the time limit after a switch: use mget, a query or a script", false)
     }
@@ -87,13 +87,13 @@ extension ObstacleNotes {
     switch origin {
     case .command(let name): add(at: .named(name), isAboutSlots: isAboutSlots, "\(name): \(reason)")
     case .closure(let site) where site.isInProgram:
-      add(at: Place(site.file, site.line), isAboutSlots: isAboutSlots, "\(site): \(reason)")
+      add(at: NoteKey(site.file, site.line), isAboutSlots: isAboutSlots, "\(site): \(reason)")
     case .closure:
       // A write of a collection. The quoted keys differ from call to call.
       add(at: .named(String(reason.prefix { $0 != "'" })), isAboutSlots: isAboutSlots, reason)
     case .requests(let commands):
       // Outside of a closure, a command such as KEYS is sent to all servers.
-      guard let (first, second) = watch.conflict else { return }
+      guard let (first, second) = tracker.conflict else { return }
       note(.severalSlots(first.array, second.array), of: commands)
     }
   }
@@ -102,10 +102,10 @@ extension ObstacleNotes {
   @inline(never)
   func note(_ commands: [KeyspaceRequest], isTransaction: Bool, database: Int, in table: CommandTable) {
     var site: String { KeyspaceRequest.site(of: commands) }
-    guard database == 0 else { return add(at: Place(commands), "\(site): \(Self.otherDatabase(database))") }
+    guard database == 0 else { return add(at: NoteKey(commands), "\(site): \(Self.otherDatabase(database))") }
     if commands.contains(where: { $0.needsTern(in: table) }) {
       return add(
-        at: Place(commands), "\(site): the target does not know this command: use its Swift type or its collection")
+        at: NoteKey(commands), "\(site): the target does not know this command: use its Swift type or its collection")
     }
     do throws(TernError) {
       guard case .everywhere = try SlotRoute(commands, in: table), isTransaction else { return }
@@ -118,25 +118,26 @@ extension ObstacleNotes {
   }
 
   /// Runs a script on the leader, which alone sees the keys that it does not name.
-  func watchScript(_ script: KeyspaceRequest, in engine: Engine, _ run: () -> Void) {
+  func trackScript(_ script: KeyspaceRequest, in engine: Engine, _ run: () -> Void) {
     let (named, spec): ([[UInt8]], CommandSpec?) = script.keys(in: engine.table)
     guard spec?.flags.contains(.runsScript) == true else { return run() }
-    let watch = KeyTracker(.slotCheck)
-    for key in named { key.withUnsafeBytes { watch.note($0) } }
+    let tracker = KeyTracker(.slotCheck)
+    for key in named { key.withUnsafeBytes { tracker.note($0) } }
     engine.scripting.onCommand = { call in
       for key in KeyReference.find(call.command.pointee.spec, call.arguments, call.count) {
-        watch.note(call[key.index].buffer)
+        tracker.note(call[key.index].buffer)
       }
     }
     run()
     engine.scripting.onCommand = nil
     // A script without keys is sent to any server. If the named ones differ in their slots, its caller has noted that.
-    guard watch.keys.count > Set(named).count, named.isEmpty || watch.conflict != nil, let key: Bytes = watch.keys.last
+    guard tracker.keys.count > Set(named).count, named.isEmpty || tracker.conflict != nil,
+      let key: Bytes = tracker.keys.last
     else { return }
     let name: String =
       "\(KeyspaceRequest.site(of: [script])) '\(printable(script.words.dropFirst().first ?? [], count: 48))'"
     add(
-      at: script.site == nil ? .named(name) : Place([script]), isAboutSlots: true,
+      at: script.site == nil ? .named(name) : NoteKey([script]), isAboutSlots: true,
       """
       \(name): the script uses keys that it does not name, such as '\(key)': pass them as its keys, all with one \
       hash tag
@@ -149,7 +150,8 @@ extension ObstacleNotes {
   }
 
   private func note(_ problem: TernError, of commands: [KeyspaceRequest]) {
-    add(at: Place(commands), isAboutSlots: true, SlotViolation(at: KeyspaceRequest.site(of: commands), problem).message)
+    add(
+      at: NoteKey(commands), isAboutSlots: true, SlotViolation(at: KeyspaceRequest.site(of: commands), problem).message)
   }
 
   private static func otherDatabase(_ number: Int) -> String {
@@ -157,7 +159,7 @@ extension ObstacleNotes {
   }
 }
 
-extension ObstacleNotes.Place {
+extension ObstacleNotes.NoteKey {
   fileprivate init(_ commands: [KeyspaceRequest]) {
     if let site: CallSite = commands.lazy.compactMap(\.site).first(where: \.isInProgram) {
       self.init(site.file, site.line)

@@ -2,13 +2,13 @@ internal import Synchronization
 internal import TernNode
 internal import TernQuorum
 
-/// The calls and declarations of this instance that would fail after a mirror's switch: one note for each place in the
-/// program.
+/// The calls and declarations of this instance that would fail after a mirror's switch: one note for each call site in
+/// the program.
 ///
 /// Notes are never removed, since the code of a process does not change. `MirrorObstacles` takes them to the other
 /// instances.
 final class ObstacleNotes: ObstacleSource {
-  enum Place: Hashable {
+  enum NoteKey: Hashable {
     /// `name`: the address of the file's or method's name, which is quicker to compare than its text.
     case source(name: UInt, line: UInt)
     case named(String)
@@ -21,21 +21,21 @@ final class ObstacleNotes: ObstacleSource {
   }
 
   private struct State {
-    var notes: [Place: Obstacle] = [:]
+    var notes: [NoteKey: Obstacle] = [:]
     /// Set when a note about slots, or another one, has found no room.
     var overflows: (slots: Bool, others: Bool) = (false, false)
     var report: String = ""
     var announce: (@Sendable () -> Void)?
 
     /// A note that holds for every target replaces one about slots.
-    func wants(_ place: Place, isAboutSlots: Bool) -> Bool {
+    func wants(_ key: NoteKey, isAboutSlots: Bool) -> Bool {
       guard !(isAboutSlots ? overflows.slots : overflows.others) else { return false }
-      return notes[place].map { $0.isAboutSlots && !isAboutSlots } ?? true
+      return notes[key].map { $0.isAboutSlots && !isAboutSlots } ?? true
     }
 
-    mutating func add(_ obstacle: Obstacle, at place: Place) {
+    mutating func add(_ obstacle: Obstacle, at key: NoteKey) {
       if notes.values.count(where: { $0.isAboutSlots == obstacle.isAboutSlots }) < Obstacle.countMax - 1 {
-        notes[place] = obstacle
+        notes[key] = obstacle
       } else if obstacle.isAboutSlots {
         overflows.slots = true
       } else {
@@ -69,10 +69,10 @@ final class ObstacleNotes: ObstacleSource {
   /// - Parameters:
   ///   - isAboutSlots: see `Obstacle`
   ///   - text: is only asked for once
-  func add(at place: Place, isAboutSlots: Bool = false, _ text: @autoclosure () -> String) {
+  func add(at key: NoteKey, isAboutSlots: Bool = false, _ text: @autoclosure () -> String) {
     let announce: (@Sendable () -> Void)? = state.withLock { state in
-      guard state.wants(place, isAboutSlots: isAboutSlots) else { return nil }
-      state.add(Obstacle(text(), isAboutSlots: isAboutSlots), at: place)
+      guard state.wants(key, isAboutSlots: isAboutSlots) else { return nil }
+      state.add(Obstacle(text(), isAboutSlots: isAboutSlots), at: key)
       return state.announce
     }
     if isOn { announce?() }

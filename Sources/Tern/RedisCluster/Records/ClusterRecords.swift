@@ -235,7 +235,7 @@ extension RedisClusterKeyspace {
     if let facts = collections.withLock({ $0[id] }) {
       return ClusterRecords(cluster: self, placement: placement, facts: facts)
     }
-    return try await turns.exclusively(-1) { try await openRecords(placement) }
+    return try await slotLocks.exclusively(-1) { try await openRecords(placement) }
   }
 
   private func openRecords(_ placement: RecordPlacement) async throws -> ClusterRecords {

@@ -8,8 +8,8 @@ internal import TernSharding
 /// An index lacks its seal if it is new, was evicted or deleted, or comes from an earlier release. Only a search of all
 /// keys can tell such an index from that of an empty bucket. One search serves all buckets of a collection.
 struct IndexRecovery {
-  /// Among the cluster's `SlotLocks`, where slots have the numbers from 0.
-  private static let turn: Int = -2
+  /// The number of the recovery's lock among the cluster's `SlotLocks`. It is negative, as slots are numbered from 0.
+  private static let lockNumber: Int = -2
 
   let records: ClusterRecords
 
@@ -20,10 +20,10 @@ struct IndexRecovery {
   ///
   /// - Parameter wanted: the caller's bucket. If another task has sealed it meanwhile, nothing is searched.
   func run(for wanted: Int?) async throws {
-    try await cluster.turns.exclusively(Self.turn) { try await runInTurn(for: wanted) }
+    try await cluster.slotLocks.exclusively(Self.lockNumber) { try await runExclusively(for: wanted) }
   }
 
-  private func runInTurn(for wanted: Int?) async throws {
+  private func runExclusively(for wanted: Int?) async throws {
     let mark: [UInt8] = Array(String(cluster.random(), radix: 36).utf8)
     if let wanted, try await !prepare(wanted, mark) { return }
     let all: [Int] = Array(placement.buckets)

@@ -54,8 +54,8 @@ struct AssumedWrites {
   /// Adds a collection's copies to `holders`, once.
   mutating func noteHolders(among copies: SlotCopies, _ placement: RecordPlacement) {
     guard schemasWithHolders.insert(ObjectIdentifier(placement.schema)).inserted else { return }
-    for (place, state) in copies.states where placement.id(of: place.key) != nil {
-      guard let record: PlacedRecord = state.string?.withUnsafeBytes({ placement.place(place.key, $0) }) else {
+    for (item, state) in copies.states where placement.id(of: item.key) != nil {
+      guard let record: PlacedRecord = state.string?.withUnsafeBytes({ placement.place(item.key, $0) }) else {
         continue
       }
       for value in UniqueValue.all(of: record) {

@@ -7,7 +7,7 @@ internal import TernSharding
 
 /// What one run of a closure has seen and done.
 struct RunRecord {
-  let watch: KeyTracker
+  let tracker: KeyTracker
   let coverage: CopyCoverage
   /// As in `SlotCommit`: commands that give the same result anywhere, except for those about records.
   fileprivate(set) var effects: [[[UInt8]]] = []
@@ -20,7 +20,7 @@ struct RunRecord {
   func skippedLacks(of earlier: RunRecord) -> [NewNames.Position: [UInt8]] {
     guard !earlier.coverage.lacks.isEmpty else { return [:] }
     let ranges: [[UInt8]] = coverage.queries.map { $0.flatMap(\.name) } + coverage.writes.values.map(\.range.name)
-    let used: Set<[UInt8]> = Set(watch.keys.map(\.array) + ranges)
+    let used: Set<[UInt8]> = Set(tracker.keys.map(\.array) + ranges)
     return earlier.coverage.lacks.filter { !used.contains($0.value) }
   }
 
@@ -66,14 +66,14 @@ final class ClosureRunner: Sendable {
     let core = scratch.core
     try Self.prepare(core, for: coverage, now: now)
     _ = core.readFeed(scratch.feed, limit: .max)
-    let watch = KeyTracker(coverage)
-    watch.isRedisCluster = isRedisCluster
+    let tracker = KeyTracker(coverage)
+    tracker.isRedisCluster = isRedisCluster
     let result = Result {
       try core.transact(writes: true, isUndoable: true, now: now) { engine in
-        try body(try Writer(engine, 0, coder: coder, watch: watch))
+        try body(try Writer(engine, 0, coder: coder, watch: tracker))
       }
     }
-    var record = RunRecord(watch: watch, coverage: coverage)
+    var record = RunRecord(tracker: tracker, coverage: coverage)
     try Self.collectEffects(of: &record, in: scratch)
     while !core.engine.derived.followers.isEmpty { core.engine.derived.remove(at: 0) }
     try core.transact(writes: true, isUndoable: false, now: now) { $0.database(0).removeAll() }
@@ -91,9 +91,9 @@ final class ClosureRunner: Sendable {
     let copies: SlotCopies = coverage.copies
     for schema in copies.indexed { IndexSet.declare(schema, in: core.engine) }
     while core.engine.derived.build(steps: 16) {}
-    for (place, state) in copies.assumed.merging(copies.states, uniquingKeysWith: { $1 }) where !state.bytes.isEmpty {
-      do throws(CommandError) { try load(state, at: place, into: core, now: now) } catch {
-        throw TernError(.other, "the value at '\(printable(place.key))' cannot be read: \(error.line)")
+    for (item, state) in copies.assumed.merging(copies.states, uniquingKeysWith: { $1 }) where !state.bytes.isEmpty {
+      do throws(CommandError) { try load(state, at: item, into: core, now: now) } catch {
+        throw TernError(.other, "the value at '\(printable(item.key))' cannot be read: \(error.line)")
       }
     }
     for range in copies.ranges.keys where range.extent == .count {
@@ -102,15 +102,15 @@ final class ClosureRunner: Sendable {
     }
   }
 
-  private static func load(_ state: SlotCommit.State, at place: SlotCommit.Place, into core: NodeCore, now: Int64)
+  private static func load(_ state: SlotCommit.State, at item: SlotCommit.Place, into core: NodeCore, now: Int64)
     throws(CommandError)
   {
     guard let string: [UInt8] = state.string else {
-      return try core.restore(place.key, Array(state.bytes.dropFirst()), expiry: max(0, state.expiry), now: now)
+      return try core.restore(item.key, Array(state.bytes.dropFirst()), expiry: max(0, state.expiry), now: now)
     }
     let expiry: [[UInt8]] = state.expiry > 0 ? [Array("PXAT".utf8), Array(String(state.expiry).utf8)] : []
     let words: [[UInt8]] =
-      place.field.map { [Array("HSET".utf8), place.key, $0, string] } ?? [Array("SET".utf8), place.key, string] + expiry
+      item.field.map { [Array("HSET".utf8), item.key, $0, string] } ?? [Array("SET".utf8), item.key, string] + expiry
     try core.execute(forMirror: words, now: now)
   }
 
@@ -128,11 +128,11 @@ final class ClosureRunner: Sendable {
       let string: [UInt8]? = entry?.type == .string ? entry?.withStringBytes { Array("s".utf8) + $0 } : nil
       run.changed[key.name] = SlotCommit.State(bytes: string ?? [], expiry: entry.map { $0.expiry ?? -1 } ?? -2)
     }
-    let watch: KeyTracker = run.watch
-    effects.removeAll { effect in effect.changed.contains { watch.isIndexed(Bytes($0.name)) } }
+    let tracker: KeyTracker = run.tracker
+    effects.removeAll { effect in effect.changed.contains { tracker.isIndexed(Bytes($0.name)) } }
     if effects.contains(where: { $0.words.count > KeyCopier.partWordsMax }) {
       // A script cannot pass so many words to one command, so it writes the whole values instead.
-      let whole: Set<MirrorKey> = Set(effects.flatMap(\.changed).filter { watch.fields[Bytes($0.name)] == nil })
+      let whole: Set<MirrorKey> = Set(effects.flatMap(\.changed).filter { tracker.fields[Bytes($0.name)] == nil })
       effects.removeAll { $0.changed.contains(where: whole.contains) }
       reader.append(try copies(of: whole, in: database))
       while let effect = try reader.next() { effects.append(effect) }
@@ -140,7 +140,7 @@ final class ClosureRunner: Sendable {
     for effect in effects {
       if effect.changed.isEmpty {
         run.messages.append(effect.words)
-      } else if effect.changed.allSatisfy({ watch.fields[Bytes($0.name)] != nil }) {
+      } else if effect.changed.allSatisfy({ tracker.fields[Bytes($0.name)] != nil }) {
         run.additions.append(effect.words)
       } else {
         run.effects.append(effect.words)

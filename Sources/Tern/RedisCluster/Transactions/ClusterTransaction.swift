@@ -9,9 +9,9 @@ internal import TernSharding
 /// same script applies the effects if all that the closure has seen is unchanged, and otherwise returns the present
 /// values. So a closure takes a round trip for each key that it reads, and one for its writes.
 struct ClusterTransaction {
-  private typealias Place = SlotCommit.Place
+  private typealias Item = SlotCommit.Place
 
-  /// The task has to wait for its turn. In a busy pool, each of its steps would then delay the later transactions.
+  /// The task has to wait for the slot lock. In a busy pool, each of its steps would then delay the later transactions.
   private struct MustLeavePool: Error {}
 
   private let cluster: RedisClusterKeyspace
@@ -23,8 +23,8 @@ struct ClusterTransaction {
   private var last: (run: RunRecord, difference: SlotAttempt.Difference)?
   /// The server's time in the last reply.
   private var now: Int64?
-  /// The slot whose turn it has taken, and may have lost since.
-  private var turn: Int?
+  /// The slot whose lock the transaction has taken, and may have lost since.
+  private var lockedSlot: Int?
   private let holder: SlotLockHolder = SlotLockHolder()
   private var conflicts: Int = 0
 
@@ -57,7 +57,7 @@ struct ClusterTransaction {
   )
     async throws -> Value
   {
-    defer { if let turn { cluster.turns.end(turn, for: holder) } }
+    defer { if let lockedSlot { cluster.slotLocks.end(lockedSlot, for: holder) } }
     let trustsCounts: Bool = await cluster.eviction.policy(of: cluster) == .keepsKeys
     while true {
       try Task.checkCancellation()
@@ -112,29 +112,29 @@ struct ClusterTransaction {
 
   /// Returns false if the closure must run again.
   private nonisolated(nonsending) mutating func complete(_ run: RunRecord) async throws -> Bool {
-    if run.watch.hasUnnamedKeys, !run.coverage.isIncomplete { throw TernError.unnamedKeys }
+    if run.tracker.hasUnnamedKeys, !run.coverage.isIncomplete { throw TernError.unnamedKeys }
     let varies: Bool = findsVariation(in: run)
     if try await openCollections(of: run) || varies { return false }
     if try await findsOtherSpellings(for: run) { return false }
     try await searchElsewhere(run.coverage.referrerSearches)
-    let unlocated: [Bytes] = run.watch.keys.filter { locations.buckets[$0] == nil && !run.hasWritten($0) }
-    let found: SlotCopies.States = try await locations.locate(unlocated, in: run.watch, until: end)
+    let unlocated: [Bytes] = run.tracker.keys.filter { locations.buckets[$0] == nil && !run.hasWritten($0) }
+    let found: SlotCopies.States = try await locations.locate(unlocated, in: run.tracker, until: end)
     if noteRivals(among: found, of: run) { return false }
-    if !found.isEmpty, !copies.isFresh, run.watch.keys.count == 1, run.coverage.ranges.isEmpty {
+    if !found.isEmpty, !copies.isFresh, run.tracker.keys.count == 1, run.coverage.ranges.isEmpty {
       copies.replace(by: found, isFresh: true)
       return false
     }
-    let hasUnreadRecord: Bool = run.watch.keys.contains {
-      (locations.buckets[$0] ?? nil) != nil && copies.states[Place($0.array)] == nil
+    let hasUnreadRecord: Bool = run.tracker.keys.contains {
+      (locations.buckets[$0] ?? nil) != nil && copies.states[Item($0.array)] == nil
     }
     let isQuestion: Bool = run.coverage.isIncomplete || hasUnreadRecord || readAhead.wantsCollections
     let attempt: SlotAttempt = try SlotAttempt(run, copies, locations, isQuestion: isQuestion, on: cluster)
-    if turn == nil, let slot: Int = attempt.slot {
-      if !cluster.turns.take(slot, for: holder) {
+    if lockedSlot == nil, let slot: Int = attempt.slot {
+      if !cluster.slotLocks.take(slot, for: holder) {
         if SlotLocks.isTaskInPool { throw MustLeavePool() }
-        try await cluster.turns.begin(slot, for: holder, within: end - cluster.uptime, watchedBy: cluster.client)
+        try await cluster.slotLocks.begin(slot, for: holder, within: end - cluster.uptime, checkedBy: cluster.client)
       }
-      turn = slot
+      lockedSlot = slot
     }
     if adoptGuesses(for: attempt, of: run) { return false }
     if let conflict: TernError = attempt.conflict {
@@ -160,18 +160,18 @@ struct ClusterTransaction {
   private nonisolated(nonsending) mutating func openCollections(of run: RunRecord) async throws -> Bool {
     var lacked: Bool = false
     copies.indexed += run.coverage.queried
-    for schema in run.watch.records.values.map(\.schema) + run.coverage.queried
+    for schema in run.tracker.records.values.map(\.schema) + run.coverage.queried
     where locations.collections[ObjectIdentifier(schema)] == nil {
       let records: ClusterRecords = try await cluster.records(schema)
       locations.collections[ObjectIdentifier(schema)] = records
       if let versions: RecordVersions = (schema as? any NamedSchema)?.versions, versions.isReversible,
         case let final = try await versions.final(on: cluster), final > 1
       {
-        copies.assumed[Place(versions.key.array)] = SlotCommit.State(bytes: Array("s\(final)".utf8), expiry: -1)
+        copies.assumed[Item(versions.key.array)] = SlotCommit.State(bytes: Array("s\(final)".utf8), expiry: -1)
         lacked = true
       }
       guard let (key, number) = records.lastSharedID else { continue }
-      copies.assumed[Place(key)] = SlotCommit.State(bytes: Array("s\(number)".utf8), expiry: -1)
+      copies.assumed[Item(key)] = SlotCommit.State(bytes: Array("s\(number)".utf8), expiry: -1)
       lacked = true
     }
     return lacked || cluster.referringSchemas.count > run.coverage.referring.count
@@ -233,7 +233,7 @@ struct ClusterTransaction {
     let rivals: [Bytes] = found.keys.map { Bytes($0.key) }.filter { key in
       run.coverage.writes.buckets[key].map { $0 != locations.buckets[key] } ?? run.hasWritten(key)
     }
-    for key in rivals { copies.noteRival(at: Place(key.array)) }
+    for key in rivals { copies.noteRival(at: Item(key.array)) }
     return !rivals.isEmpty
   }
 
@@ -253,13 +253,13 @@ struct ClusterTransaction {
   /// Returns whether an earlier transaction of this process has left values that the run has not had.
   private mutating func adoptGuesses(for attempt: SlotAttempt, of run: RunRecord) -> Bool {
     var hasNew: Bool = false
-    for place in attempt.places where copies.states[place] == nil && run.watch.records[Bytes(place.key)] == nil {
-      guard let moment: SlotCopies.States = cluster.guesses.moment(with: place) else { continue }
-      if !copies.isFresh, copies.states.isEmpty, place.key == run.coverage.lackedKey {
+    for item in attempt.items where copies.states[item] == nil && run.tracker.records[Bytes(item.key)] == nil {
+      guard let moment: SlotCopies.States = cluster.guesses.moment(with: item) else { continue }
+      if !copies.isFresh, copies.states.isEmpty, item.key == run.coverage.lackedKey {
         copies.replace(by: moment, isFresh: false)
         hasNew = true
-      } else if copies.assumed[place] == nil {
-        copies.assumed[place] = moment[place]
+      } else if copies.assumed[item] == nil {
+        copies.assumed[item] = moment[item]
         hasNew = hasNew || !attempt.commit.isQuestion
       }
     }
@@ -269,7 +269,7 @@ struct ClusterTransaction {
   /// Returns whether the commit was applied.
   private nonisolated(nonsending) mutating func send(_ attempt: SlotAttempt, of run: RunRecord) async throws -> Bool {
     let unindexed: [(key: [UInt8], records: UnindexedRecords)] = attempt.commit.keys.compactMap { key in
-      locations.collection(of: Bytes(key), in: run.watch).map {
+      locations.collection(of: Bytes(key), in: run.tracker).map {
         (key, UnindexedRecords(cluster: cluster, placement: $0.placement))
       }
     }
@@ -281,11 +281,11 @@ struct ClusterTransaction {
     var request: SlotAttempt = attempt
     if attempt.commit.isQuestion { readAhead.extend(&request, of: run, locations) }
     var isConflict: Bool = false
-    let hasTurn: Bool = turn.map { cluster.turns.isHeld($0, by: holder) } ?? false
+    let holdsLock: Bool = lockedSlot.map { cluster.slotLocks.isHeld($0, by: holder) } ?? false
     switch try await RecordCommit.perform(request.commit, on: cluster, until: end) {
     case .applied:
       for (key, records) in unindexed { try? await records.note(key) }
-      let keys: [Place] = attempt.places.filter { run.watch.records[Bytes($0.key)] == nil }
+      let keys: [Item] = attempt.items.filter { run.tracker.records[Bytes($0.key)] == nil }
       cluster.guesses.note(keys.map { ($0, run.changed[$0.key] ?? copies[$0]) })
       return true
     case .taken(let key):
@@ -293,7 +293,7 @@ struct ClusterTransaction {
       let others: [[UInt8]] = attempt.commit.records.filter { $0.mode == .new && $0.record.key != key }.map(
         \.record.key)
       let found: SlotCopies.States = try await locations.locate(
-        ([key] + others).map { Bytes($0) }, in: run.watch, until: end)
+        ([key] + others).map { Bytes($0) }, in: run.tracker, until: end)
       isConflict = !noteRivals(among: found, of: run)
     case .duplicate(let duplicate):
       // The next run gets the error from its write, and can catch it.
@@ -309,8 +309,9 @@ struct ClusterTransaction {
         by: states(in: reading, for: request, of: run), ranges: reading.ranges, buckets: reading.buckets, isFresh: true)
       now = reading.time
     }
-    // A late task tries one commit before it lines up again, since its copies would be stale by its next turn.
-    if isConflict, !hasTurn { turn = nil }
+    // A late task tries one commit before it queues again, since its copies would be stale by the time it gets the
+    // lock.
+    if isConflict, !holdsLock { lockedSlot = nil }
     conflicts += isConflict ? 1 : 0
     guard cluster.uptime < end else { throw timeout }
     // Other processes compete for the keys, and some of them come later.
@@ -339,19 +340,19 @@ struct ClusterTransaction {
     -> SlotCopies.States
   {
     var states: SlotCopies.States = [:]
-    for key in run.watch.keys where locations.buckets[key] == .some(nil) {
-      states[Place(key.array)] = .absent(Place(key.array))
+    for key in run.tracker.keys where locations.buckets[key] == .some(nil) {
+      states[Item(key.array)] = .absent(Item(key.array))
     }
-    for (i, state) in zip(attempt.places.indices, reading.states) {
-      let place: Place = attempt.places[i]
-      states[place] = state
-      guard !state.bytes.isEmpty, attempt.commit.seen[i].place != place else { continue }
+    for (i, state) in zip(attempt.items.indices, reading.states) {
+      let item: Item = attempt.items[i]
+      states[item] = state
+      guard !state.bytes.isEmpty, attempt.commit.seen[i].place != item else { continue }
       if let bucket: Int = Bucket.split(attempt.commit.seen[i].place.key)?.bucket {
-        locations.buckets[Bytes(place.key)] = bucket
+        locations.buckets[Bytes(item.key)] = bucket
       }
     }
     for record in reading.records where !record.state.bytes.isEmpty {
-      states[Place(record.key)] = record.state
+      states[Item(record.key)] = record.state
       locations.buckets[Bytes(record.key)] = record.bucket
     }
     return states

@@ -78,25 +78,25 @@ struct CopiedQuery<Value: Record> {
 /// `SlotCheck` finds.
 extension Reader {
   /// nil on a node that does not check slots.
-  var slotWatch: KeyTracker? { direct.watch.flatMap { $0.purpose == .footprint ? nil : $0 } }
+  var slotTracker: KeyTracker? { direct.tracker.flatMap { $0.purpose == .footprint ? nil : $0 } }
 
-  /// Tells the watch that the key is that of a record.
+  /// Tells the key tracker that the key belongs to a record.
   borrowing func note(record key: Bytes, _ schema: any PlacedSchema) {
-    direct.watch?.note(record: key, schema) { try? get(key, as: Bytes.self) }
+    direct.tracker?.note(record: key, schema) { try? get(key, as: Bytes.self) }
   }
 
   /// The same, for a record whose existence the closure will learn.
   borrowing func require(record key: Bytes, _ schema: any PlacedSchema) throws(TernError) {
-    guard let watch: KeyTracker = slotWatch else { return }
+    guard let tracker: KeyTracker = slotTracker else { return }
     note(record: key, schema)
-    try watch.require(key)
+    try tracker.require(key)
   }
 
   /// Comes before each query. Returns the number of matches that are not among the copies: see `CopiedQuery`.
   @discardableResult
   borrowing func cover<Value>(_ search: RecordSearch<Value>, _ needed: RowsNeeded) throws -> Int {
-    guard let watch: KeyTracker = slotWatch, !watch.isExempt else { return 0 }
-    let placement = RecordPlacement(search.schema, isRedisCluster: watch.isRedisCluster)
+    guard let tracker: KeyTracker = slotTracker, !tracker.isExempt else { return 0 }
+    let placement = RecordPlacement(search.schema, isRedisCluster: tracker.isRedisCluster)
     let buckets: [Int] = search.buckets(in: placement)
     guard buckets.count <= 1 else {
       let remedy: String =
@@ -106,12 +106,12 @@ extension Reader {
         a query of '\(placement.layout.name)' in a closure or a command needs several slots of a Redis Cluster: \
         \(remedy)
         """
-      if watch.coverage != nil { throw TernError(.severalSlots, reason) }
-      watch.note(obstacle: reason, isAboutSlots: true)
+      if tracker.coverage != nil { throw TernError(.severalSlots, reason) }
+      tracker.note(obstacle: reason, isAboutSlots: true)
       return 0
     }
-    guard let coverage: CopyCoverage = watch.coverage else {
-      for bucket in buckets { placement.indexKey(bucket).withUnsafeBytes { watch.note($0) } }
+    guard let coverage: CopyCoverage = tracker.coverage else {
+      for bucket in buckets { placement.indexKey(bucket).withUnsafeBytes { tracker.note($0) } }
       return 0
     }
     return try CopiedQuery(search: search, placement: placement, bucket: buckets.first, coverage: coverage).require(
@@ -120,14 +120,14 @@ extension Reader {
 
   /// The same for the records that a new or changed one refers to. A reference that stays the same is not checked.
   borrowing func coverTargets<Value>(of record: Value, old: Value?, _ schema: RecordSchema<Value>) throws {
-    guard let watch: KeyTracker = slotWatch else { return }
+    guard let tracker: KeyTracker = slotTracker else { return }
     for reference in schema.references {
       guard let key: Bytes = try reference.key(record), !reference.isSame(key, try old.flatMap(reference.key)) else {
         continue
       }
-      if watch.isRedisCluster, let obstacle: String = schema.clusterObstacle {
-        if watch.coverage != nil { throw TernError(.severalSlots, obstacle) }
-        watch.note(obstacle: obstacle, isAboutSlots: true)
+      if tracker.isRedisCluster, let obstacle: String = schema.clusterObstacle {
+        if tracker.coverage != nil { throw TernError(.severalSlots, obstacle) }
+        tracker.note(obstacle: obstacle, isAboutSlots: true)
       }
       let target: any PlacedSchema = reference.targetSchema()
       try require(record: reference.spellings(of: key)?.find(in: self, target) ?? key, target)
@@ -136,16 +136,16 @@ extension Reader {
 
   /// The same for the records that refer to one which is being removed. They must be in its slot.
   borrowing func cover<Value>(_ search: RecordSearch<Value>, referringTo target: RecordAddress) throws {
-    guard let watch: KeyTracker = slotWatch else { return }
-    guard let coverage: CopyCoverage = watch.coverage else {
-      if watch.isRedisCluster, let obstacle: String = search.schema.clusterObstacle {
-        watch.note(obstacle: obstacle, isAboutSlots: true)
+    guard let tracker: KeyTracker = slotTracker else { return }
+    guard let coverage: CopyCoverage = tracker.coverage else {
+      if tracker.isRedisCluster, let obstacle: String = search.schema.clusterObstacle {
+        tracker.note(obstacle: obstacle, isAboutSlots: true)
       }
       return
     }
-    let placement = RecordPlacement(search.schema, isRedisCluster: watch.isRedisCluster)
+    let placement = RecordPlacement(search.schema, isRedisCluster: tracker.isRedisCluster)
     let value: [UInt8] = try get(target.key, as: Bytes.self)?.array ?? []
-    let targetPlacement = RecordPlacement(target.schema, isRedisCluster: watch.isRedisCluster)
+    let targetPlacement = RecordPlacement(target.schema, isRedisCluster: tracker.isRedisCluster)
     let slot: Int = HashSlot.of(value.withUnsafeBytes { targetPlacement.place(target.key.array, $0) }.storedKey)
     let bucket: Int? = placement.isSpread ? Bucket.inSlot(slot) : 0
     // A node has allowed references between slots, and these records have come from there.

@@ -8,21 +8,21 @@ internal import TernSharding
 final class Guesses: Sendable {
   private static let countMax: Int = 10_000
   private static let bytesMax: Int = 32
-  private static let placesMax: Int = 8
+  private static let itemsMax: Int = 8
 
   private let moments: Mutex<[SlotCommit.Place: SlotCopies.States]> = Mutex([:])
 
-  /// The values that the last transaction with this place has left.
-  func moment(with place: SlotCommit.Place) -> SlotCopies.States? { moments.withLock { $0[place] } }
+  /// The values that the last transaction with this key has left.
+  func moment(with item: SlotCommit.Place) -> SlotCopies.States? { moments.withLock { $0[item] } }
 
-  func note(_ states: [(place: SlotCommit.Place, state: SlotCommit.State)]) {
+  func note(_ states: [(item: SlotCommit.Place, state: SlotCommit.State)]) {
     var moment: SlotCopies.States = [:]
-    for (place, state) in states where moment.count < Self.placesMax && place.field == nil && state.expiry == -1 {
-      if let string: [UInt8] = state.string, string.count <= Self.bytesMax { moment[place] = state }
+    for (item, state) in states where moment.count < Self.itemsMax && item.field == nil && state.expiry == -1 {
+      if let string: [UInt8] = state.string, string.count <= Self.bytesMax { moment[item] = state }
     }
     moments.withLock { moments in
       if moments.count >= Self.countMax { moments = [:] }
-      for (place, _) in states { moments[place] = moment[place] == nil ? nil : moment }
+      for (item, _) in states { moments[item] = moment[item] == nil ? nil : moment }
     }
   }
 }

@@ -6,7 +6,7 @@ struct LostOnceCommit {
   /// The record is missing, and that proves nothing.
   struct Inconclusive: Error {}
 
-  private let place: SlotCommit.Place
+  private let item: SlotCommit.Place
   /// The end of the record's lifetime, by the server's clock and by the uptime of this process.
   private let end: (serverTime: Int64, uptime: Duration)
 
@@ -18,13 +18,13 @@ struct LostOnceCommit {
     else {
       return nil
     }
-    place = SlotCommit.Place(key)
+    item = SlotCommit.Place(key)
     end = (state.expiry, uptime + .milliseconds(state.expiry &- serverTime))
   }
 
   /// Precedes each further run of the closure.
   func check(_ copies: SlotCopies, serverTime: Int64, uptime: Duration, mayEvict: Bool) throws(Inconclusive) {
-    guard copies.states[place]?.bytes.isEmpty == true else { return }
+    guard copies.states[item]?.bytes.isEmpty == true else { return }
     if mayEvict || serverTime >= end.serverTime || uptime >= end.uptime { throw Inconclusive() }
   }
 }

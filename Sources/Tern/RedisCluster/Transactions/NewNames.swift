@@ -1,4 +1,4 @@
-/// The places in a closure where each run asks for something else, such as a key with a UUID.
+/// The points in a closure where each run asks for something else, such as a key with a UUID.
 ///
 /// Reading it would not help the next run. If there was nothing under the last name, the next one counts as absent too,
 /// and the commit checks that. A closure that only depends on its data never gets here: on the same data, it asks for

@@ -17,8 +17,8 @@ struct ReadAhead {
   private static let bytesMax: Int = 8 << 20
 
   /// By the closure's names, and by those on the cluster.
-  private var places: [(place: SlotCommit.Place, stored: SlotCommit.Place)] = []
-  private var knownPlaces: Set<SlotCommit.Place> = []
+  private var items: [(item: SlotCommit.Place, stored: SlotCommit.Place)] = []
+  private var knownItems: Set<SlotCommit.Place> = []
   private var ranges: [RangeRead] = []
   private var knownRanges: Set<RangeRead> = []
   /// Without those that a conflict has caused.
@@ -42,8 +42,8 @@ struct ReadAhead {
     cost += Self.roundTripCost + reading.states.count + reading.ranges.count + reading.records.count
     copiedIndexes.formUnion(reading.buckets.keys)
     let lacked: [UInt8]? = run.coverage.lackedKey
-    for (i, place) in attempt.places.enumerated() where !reading.states[i].bytes.isEmpty || place.key == lacked {
-      if knownPlaces.insert(place).inserted { places.append((place, attempt.commit.seen[i].place)) }
+    for (i, item) in attempt.items.enumerated() where !reading.states[i].bytes.isEmpty || item.key == lacked {
+      if knownItems.insert(item).inserted { items.append((item, attempt.commit.seen[i].place)) }
     }
     for range in attempt.commit.ranges.map(\.range) {
       let count: Int = range.extent == .count ? 0 : reading.ranges[range]?.count ?? 0
@@ -60,16 +60,16 @@ struct ReadAhead {
       }
       collections = placements.compactMap { allRecords(of: $0, inSlot: slot, for: run) }
     }
-    question.alsoAsk(for: places, ranges + collections)
+    question.alsoAsk(for: items, ranges + collections)
   }
 
   /// nil unless it is worth asking for them now.
   private func allRecords(of placement: RecordPlacement, inSlot slot: Int, for run: RunRecord) -> RangeRead? {
     guard let bucket: Int = placement.isSpread ? Bucket.inSlot(slot) : 0 else { return nil }
-    let lacksRecords: Bool = run.coverage.lackedKey.map { run.watch.records[Bytes($0)] != nil } ?? true
+    let lacksRecords: Bool = run.coverage.lackedKey.map { run.tracker.records[Bytes($0)] != nil } ?? true
     let isRepeated: Bool = closureVaries && lacksRecords && copiedIndexes.contains(placement.indexKey(bucket))
     var uses: Int {
-      places.count { $0.place.key.starts(with: placement.layout.prefix) }
+      items.count { $0.item.key.starts(with: placement.layout.prefix) }
         + (ranges + run.coverage.ranges).count { $0.placement.schema === placement.schema }
     }
     guard isRepeated || wantsCollections && uses >= readingCount / 8 else { return nil }

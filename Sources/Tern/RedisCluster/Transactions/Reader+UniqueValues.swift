@@ -4,18 +4,18 @@ internal import TernSharding
 extension Reader {
   /// Whether an insert fails on this id without using the slot of the record that has it.
   borrowing func isTakenElsewhere(_ key: Bytes, _ schema: any PlacedSchema) throws(TernError) -> Bool {
-    guard let watch: KeyTracker = slotWatch, schema.clusterLayout.partitionField != nil else { return false }
-    return watch.purpose == .copies
-      ? watch.isTakenElsewhere(key) : try Reader(database.engine, 0, coder: coder).exists(key)
+    guard let tracker: KeyTracker = slotTracker, schema.clusterLayout.partitionField != nil else { return false }
+    return tracker.purpose == .copies
+      ? tracker.isTakenElsewhere(key) : try Reader(database.engine, 0, coder: coder).exists(key)
   }
 
   /// Comes before each write of a record whose id the closure has chosen.
   borrowing func checkIDOnCopies<Value>(of record: Value, _ schema: RecordSchema<Value>) throws(TernError) {
-    guard let watch: KeyTracker = slotWatch, let coverage: CopyCoverage = watch.coverage else { return }
+    guard let tracker: KeyTracker = slotTracker, let coverage: CopyCoverage = tracker.coverage else { return }
     let key: Bytes = try schema.locate(schema.key(record.id), in: self).name
-    if watch.isTakenElsewhere(key) { throw .partitionChanges(key) }
+    if tracker.isTakenElsewhere(key) { throw .partitionChanges(key) }
     coverage.writes.note(
-      id: key, partition: schema.partition(of: record), RecordPlacement(schema, isRedisCluster: watch.isRedisCluster))
+      id: key, partition: schema.partition(of: record), RecordPlacement(schema, isRedisCluster: tracker.isRedisCluster))
   }
 
   /// Throws within a closure on copies, as a node would, if another record is known to have one of this record's unique
@@ -23,8 +23,8 @@ extension Reader {
   ///
   /// A run knows its copies and its own writes, so this needs no round trip. `AssumedWrites` covers the other records.
   borrowing func checkUniqueOnCopies(_ json: Bytes, at key: Bytes, _ schema: any PlacedSchema) throws {
-    guard let watch: KeyTracker = slotWatch, let coverage: CopyCoverage = watch.coverage else { return }
-    let placement = RecordPlacement(schema, isRedisCluster: watch.isRedisCluster)
+    guard let tracker: KeyTracker = slotTracker, let coverage: CopyCoverage = tracker.coverage else { return }
+    let placement = RecordPlacement(schema, isRedisCluster: tracker.isRedisCluster)
     let record: PlacedRecord = json.withKeyspaceBytes { placement.place(key.array, $0) }
     let values: [UniqueValue] = UniqueValue.all(of: record)
     coverage.writes.noteHolders(among: coverage.copies, placement)

@@ -7,17 +7,18 @@ struct RecordLocations {
   /// The buckets of records whose ids do not tell them; nil for one that does not exist.
   var buckets: [Bytes: Int?] = [:]
 
-  func collection(of key: Bytes, in watch: KeyTracker) -> ClusterRecords? {
-    watch.records[key].flatMap { collections[ObjectIdentifier($0.schema)] }
+  func collection(of key: Bytes, in tracker: KeyTracker) -> ClusterRecords? {
+    tracker.records[key].flatMap { collections[ObjectIdentifier($0.schema)] }
   }
 
   /// Looks for those of the keys that belong to partitioned collections. Returns the records that it has found.
-  nonisolated(nonsending) mutating func locate(_ keys: [Bytes], in watch: KeyTracker, until end: Duration) async throws
+  nonisolated(nonsending) mutating func locate(_ keys: [Bytes], in tracker: KeyTracker, until end: Duration)
+    async throws
     -> SlotCopies.States
   {
     var wanted: [(key: Bytes, records: ClusterRecords)] = []
     for key in keys {
-      if let records: ClusterRecords = collection(of: key, in: watch), records.placement.isPartitioned {
+      if let records: ClusterRecords = collection(of: key, in: tracker), records.placement.isPartitioned {
         wanted.append((key, records))
       }
     }

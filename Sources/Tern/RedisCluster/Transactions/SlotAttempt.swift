@@ -17,7 +17,7 @@ struct SlotAttempt {
 
   private(set) var commit: SlotCommit = SlotCommit()
   /// Those of `commit.seen`, by the closure's names.
-  private(set) var places: [SlotCommit.Place] = []
+  private(set) var items: [SlotCommit.Place] = []
   /// All keys and channels on the cluster.
   private var names: [[UInt8]] = []
 
@@ -30,7 +30,7 @@ struct SlotAttempt {
   {
     commit.isQuestion = isQuestion
     commit.isForRedisCluster = cluster.isRedisCluster
-    for key in run.watch.keys { try add(key, of: run, copies, locations) }
+    for key in run.tracker.keys { try add(key, of: run, copies, locations) }
     commit.ranges = run.coverage.ranges.map { ($0, (run.coverage.state(of: $0) ?? $0.emptyState).fingerprint) }
     if !isQuestion {
       commit.effects = run.effects
@@ -38,7 +38,7 @@ struct SlotAttempt {
       commit.messages = run.messages.map(cluster.routing)
     }
     names += run.coverage.ranges.map(\.indexKey) + commit.shardChannels
-    guardAbsentRecords(of: run.watch, locations)
+    guardAbsentRecords(of: run.tracker, locations)
   }
 
   var slot: Int? { names.first.map(HashSlot.of) }
@@ -54,9 +54,9 @@ struct SlotAttempt {
   /// Asks for those of the values that one script can read.
   var questionInFirstSlot: SlotAttempt {
     let slot: Int? = slot
-    let kept: [Int] = places.indices.filter { HashSlot.of(commit.seen[$0].place.key) == slot }
+    let kept: [Int] = items.indices.filter { HashSlot.of(commit.seen[$0].place.key) == slot }
     var question: SlotAttempt = self
-    question.places = kept.map { places[$0] }
+    question.items = kept.map { items[$0] }
     question.commit = SlotCommit()
     question.commit.isQuestion = true
     question.commit.isForRedisCluster = true
@@ -68,15 +68,15 @@ struct SlotAttempt {
   /// Whether one reply during this call has shown all that the run has seen.
   func isConfirmed(by coverage: CopyCoverage) -> Bool {
     let copies: SlotCopies = coverage.copies
-    return places.allSatisfy { copies.isFresh && copies.states[$0] != nil }
+    return items.allSatisfy { copies.isFresh && copies.states[$0] != nil }
       && commit.ranges.allSatisfy { coverage.state(of: $0.range) != nil }
   }
 
   func difference(of reading: SlotReading, from coverage: CopyCoverage) -> Difference {
     let copies: SlotCopies = coverage.copies
     var found: Difference = .nothing
-    for (place, state) in zip(places, reading.states) where state != copies[place] {
-      found = max(found, copies.isFresh && copies.states[place] != nil ? .conflict : .other)
+    for (item, state) in zip(items, reading.states) where state != copies[item] {
+      found = max(found, copies.isFresh && copies.states[item] != nil ? .conflict : .other)
     }
     for (range, fingerprint) in commit.ranges where reading.ranges[range]?.fingerprint != fingerprint {
       found = max(
@@ -87,14 +87,14 @@ struct SlotAttempt {
   }
 
   /// Adds to a question, unless that needs another slot.
-  mutating func alsoAsk(for others: [(place: SlotCommit.Place, stored: SlotCommit.Place)], _ ranges: [RangeRead]) {
+  mutating func alsoAsk(for others: [(item: SlotCommit.Place, stored: SlotCommit.Place)], _ ranges: [RangeRead]) {
     guard let first: [UInt8] = others.first?.stored.key ?? ranges.first?.indexKey else { return }
     let slot: Int = slot ?? HashSlot.of(first)
     func isNear(_ key: [UInt8]) -> Bool { !commit.isForRedisCluster || HashSlot.of(key) == slot }
-    let knownPlaces: Set<SlotCommit.Place> = Set(places)
-    for (place, stored) in others where !knownPlaces.contains(place) && isNear(stored.key) {
-      places.append(place)
-      commit.seen.append((stored, .absent(place)))
+    let knownItems: Set<SlotCommit.Place> = Set(items)
+    for (item, stored) in others where !knownItems.contains(item) && isNear(stored.key) {
+      items.append(item)
+      commit.seen.append((stored, .absent(item)))
     }
     let knownRanges: Set<RangeRead> = Set(commit.ranges.map(\.range))
     for range in ranges where !knownRanges.contains(range) && isNear(range.indexKey) {
@@ -107,8 +107,8 @@ struct SlotAttempt {
   {
     var name: [UInt8] = key.array
     let new: SlotCommit.State? = commit.isQuestion ? nil : run.changed[key.array]
-    if let placement: RecordPlacement = locations.collection(of: key, in: run.watch)?.placement,
-      run.watch.isIndexed(key)
+    if let placement: RecordPlacement = locations.collection(of: key, in: run.tracker)?.placement,
+      run.tracker.isIndexed(key)
     {
       let record: PlacedRecord? = new?.string?.withUnsafeBytes { placement.place(key.array, $0) }
       let former: Int? = placement.isPartitioned ? locations.buckets[key] ?? nil : placement.home(of: key.array)
@@ -129,22 +129,22 @@ struct SlotAttempt {
       commit.keys.append(name)
     }
     names.append(name)
-    for place in SlotCommit.Place.all(of: key, fields: run.watch.fields[key]) {
-      places.append(place)
-      commit.seen.append((SlotCommit.Place(name, field: place.field), copies[place]))
+    for item in SlotCommit.Place.all(of: key, fields: run.tracker.fields[key]) {
+      items.append(item)
+      commit.seen.append((SlotCommit.Place(name, field: item.field), copies[item]))
     }
   }
 
   /// A record that was found nowhere must not appear in the closure's bucket. One that appears in another comes after
   /// this transaction.
-  private mutating func guardAbsentRecords(of watch: KeyTracker, _ locations: RecordLocations) {
+  private mutating func guardAbsentRecords(of tracker: KeyTracker, _ locations: RecordLocations) {
     guard let bucket: Int = slot.flatMap(Bucket.inSlot) else { return }
-    let guarded: Set<SlotCommit.Place> = Set(places)
-    for key in watch.keys where locations.buckets[key] == .some(nil) {
-      let place = SlotCommit.Place(key.array)
-      guard !guarded.contains(place) else { continue }
-      places.append(place)
-      commit.seen.append((SlotCommit.Place(Bucket.tag(bucket) + key.array), .absent(place)))
+    let guarded: Set<SlotCommit.Place> = Set(items)
+    for key in tracker.keys where locations.buckets[key] == .some(nil) {
+      let item = SlotCommit.Place(key.array)
+      guard !guarded.contains(item) else { continue }
+      items.append(item)
+      commit.seen.append((SlotCommit.Place(Bucket.tag(bucket) + key.array), .absent(item)))
     }
   }
 }

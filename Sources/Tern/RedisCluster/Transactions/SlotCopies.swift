@@ -37,25 +37,25 @@ struct SlotCopies {
     self.isFresh = isFresh
     self.buckets = buckets
     windows.closeCut(in: ranges)
-    for (place, state) in states {
-      if !state.bytes.isEmpty { taken.insert(place.key) }
-      if assumed[place] != nil { assumed[place] = state }
+    for (item, state) in states {
+      if !state.bytes.isEmpty { taken.insert(item.key) }
+      if assumed[item] != nil { assumed[item] = state }
     }
   }
 
   /// Notes a record that another bucket has, although the closure has found its id to be free.
-  mutating func noteRival(at place: SlotCommit.Place) {
-    takenElsewhere.insert(place.key)
-    states[place] = nil
+  mutating func noteRival(at item: SlotCommit.Place) {
+    takenElsewhere.insert(item.key)
+    states[item] = nil
   }
 
-  /// What the closure finds at a place.
-  subscript(place: SlotCommit.Place) -> SlotCommit.State { states[place] ?? assumed[place] ?? .absent(place) }
+  /// What the closure finds at a key or hash field.
+  subscript(item: SlotCommit.Place) -> SlotCommit.State { states[item] ?? assumed[item] ?? .absent(item) }
 }
 
 /// The server's answer to a `SlotCommit` that it has not applied: the slot at one moment.
 struct SlotReading {
-  /// For each place that the commit has seen.
+  /// For each key or hash field that the commit has seen.
   let states: [SlotCommit.State]
   private(set) var ranges: [RangeRead: RangeRead.State] = [:]
   /// The records in the ranges.
@@ -66,11 +66,11 @@ struct SlotReading {
   let time: Int64
 
   init(_ reply: BucketReply, to commit: SlotCommit) throws(TernError) {
-    guard let places: [Reply] = reply[0].elements, let found: [Reply] = reply[1].elements,
-      places.count == commit.seen.count,
+    guard let items: [Reply] = reply[0].elements, let found: [Reply] = reply[1].elements,
+      items.count == commit.seen.count,
       found.count == commit.ranges.count
     else { throw TernError(.other, "the server did not answer as expected") }
-    states = places.map(Self.state)
+    states = items.map(Self.state)
     time = reply.time
     for (range, answer) in zip(commit.ranges.map(\.range), found) {
       let rows: [Reply] = answer[2].elements ?? []
