@@ -89,7 +89,7 @@ extension TernKeyspace {
   /// The row of a command in the statistics; nil in a simulation and on a Redis Cluster, which keep none.
   func place(at site: CallSite, named name: String) -> CallSiteHandle? {
     guard case .node(let leader, _) = backend else { return nil }
-    return leader.node.places.place(at: site, command: name)
+    return leader.node.callSites.handle(at: site, command: name)
   }
 
   /// Counts a call that is not a single command of Redis, and its duration.

@@ -99,6 +99,6 @@ package final class ReadContext: Sendable {
   /// nil for a closure of Tern's own, whose caller has a `CallMeter`.
   @inline(__always)
   func place(of target: ReadTarget, thread: UInt) -> CallSiteHandle? {
-    target.site.line == 0 ? nil : places?.place(target.site, target.kind, thread: thread)
+    target.site.line == 0 ? nil : places?.handle(target.site, target.kind, thread: thread)
   }
 }

@@ -35,7 +35,7 @@ extension ReadTrace {
 
   private func run(_ request: KeyspaceRequest, on engine: Engine, database: Int, watch: KeyTracker?) throws -> Reply {
     try notingExpiredKeys(of: engine) {
-      try request.run(engine, database: database, mayWrite: false, watch: watch, inClosure: true)
+      try request.run(engine, database: database, mayWrite: false, tracker: watch, inClosure: true)
     }
   }
 

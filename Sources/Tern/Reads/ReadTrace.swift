@@ -155,7 +155,7 @@ final class ReadTrace: @unchecked Sendable {
 
 extension Reader {
   /// nil under the node's lock, and in a `Snapshot`.
-  var trace: ReadTrace? { direct.watch?.trace }
+  var trace: ReadTrace? { direct.tracker?.trace }
 
   /// Tells long work of other modules whether the read was cancelled, or has reached its time limit.
   package var interruption: () -> Bool { { [notes = trace?.notes] in notes?.proceeds(after: 64) == false } }

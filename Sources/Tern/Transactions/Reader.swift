@@ -23,7 +23,7 @@ public struct Reader: ~Copyable {
     guard index >= 0, index < engine.databaseCount else {
       throw TernError(.noSuchDatabase, "there is no database \(index); the node has \(engine.databaseCount)")
     }
-    direct = DirectAccess(engine.database(index), watch: watch)
+    direct = DirectAccess(engine.database(index), tracker: watch)
     self.coder = coder
   }
 
@@ -115,7 +115,7 @@ public struct Reader: ~Copyable {
 
   /// The number of keys, including expired ones that have not been removed yet. O(1).
   public var count: Int {
-    direct.watch?.noteAllKeys()
+    direct.tracker?.noteAllKeys()
     return database.count
   }
 }

@@ -227,7 +227,7 @@ public struct Writer: ~Copyable {
 
   /// Removes all keys of this database. O(1); the memory comes back in the background.
   public borrowing func removeAll() {
-    reader.slotWatch?.noteAllKeys()
+    reader.slotTracker?.noteAllKeys()
     database.engine.willChange()
     database.removeAll()
   }

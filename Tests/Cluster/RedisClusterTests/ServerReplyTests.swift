@@ -13,7 +13,7 @@ import Testing
     theirs: UInt64
   ) {
     let cursors: RedisClusterCursors = RedisClusterCursors()
-    let place: RedisClusterCursors.Place? = cursors.place(of: cursors.cursor(for: (7, theirs)))
+    let place: RedisClusterCursors.Position? = cursors.position(of: cursors.cursor(for: (7, theirs)))
     #expect(place?.shard == 7 && place?.cursor == theirs)
   }
 

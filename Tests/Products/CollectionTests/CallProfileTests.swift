@@ -169,7 +169,7 @@ private final class Profiled {
     let site = CallSite("Shop/Cart.swift", 3)
     for milliseconds in [100, 250, 3000, 4000, 100, 15_000] {
       profiled.node.closures.note(Int64(milliseconds) * 1_000_000, site)
-      profiled.node.places.place(site, .read).noteRun(nanoseconds: milliseconds * 1_000_000)
+      profiled.node.callSites.handle(site, .read).noteRun(nanoseconds: milliseconds * 1_000_000)
     }
     func logged(_ text: String) -> [Int] {
       profiled.log.containing(text).flatMap { $0.split(separator: " ").compactMap { Int($0) } }

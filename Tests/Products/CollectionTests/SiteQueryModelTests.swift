@@ -131,8 +131,8 @@ extension Node {
   {
     let ranges = RangeReads()
     let value = try read { db in
-      db.direct.watch?.ranges = ranges
-      defer { db.direct.watch?.ranges = nil }
+      db.direct.tracker?.ranges = ranges
+      defer { db.direct.tracker?.ranges = nil }
       return try body(db)
     }
     return (value, ranges.all)

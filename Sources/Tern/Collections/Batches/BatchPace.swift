@@ -52,7 +52,7 @@ extension Writer {
   var commitChangeCount: Int64 {
     guard let core = database.engine.delegate as? NodeCore, core.isReplica || core.offersQuorum else { return 0 }
     var count: Int64 = 1
-    for use in reader.direct.watch?.ids?.uses ?? [] {
+    for use in reader.direct.tracker?.ids?.uses ?? [] {
       if case .grant = use.source { count += 2 }
       // `get` would make the batch depend on the counter.
       if case .integer(let stored)? = database.peek(use.counter)?.string, use.last <= stored { continue }

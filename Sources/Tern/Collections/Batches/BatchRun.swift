@@ -86,7 +86,7 @@ struct BatchRun {
     var work: Duration = .zero
     var changes: (before: Int64, after: Int64) = (0, 0)
     let result: (mark: BatchMark, stored: Bytes?)? = try await transaction { [self] db in
-      let watch: KeyTracker? = db.reader.direct.watch
+      let watch: KeyTracker? = db.reader.direct.tracker
       if hasClusterFallback { watch?.isExempt = true } else { watch?.note(obstacle: TernError.noBatches.message) }
       changes.before = db.changeCount
       defer { changes.after = db.changeCount + db.commitChangeCount }

@@ -150,7 +150,7 @@ public struct RecordCollection<Value: Record>: Sendable {
 
   @inline(__always)
   private func beginGet(isFound: Bool, _ fileID: StaticString, _ line: UInt) -> (CallSiteHandle?, began: Int) {
-    guard let place: CallSiteHandle = place(.get, fileID, line) else { return (nil, 0) }
+    guard let place: CallSiteHandle = callSite(.get, fileID, line) else { return (nil, 0) }
     if isFound { place.add(1, to: .found) }
     return (place, place.beginBrief())
   }
@@ -381,9 +381,9 @@ extension Reader {
   /// For `slotCheck`: the closure is a part of a collection's call, which a Redis Cluster serves in another way, if it
   /// can wait for that.
   borrowing func exemptCall<Value>(of schema: RecordSchema<Value>, isSynchronous: Bool = false) {
-    direct.watch?.isExempt = true
+    direct.tracker?.isExempt = true
     guard isSynchronous else { return }
-    direct.watch?.note(
+    direct.tracker?.note(
       obstacle:
         """
         a read of '\(schema.layout.name)' without a ReadConsistency cannot wait for a Redis Cluster: use \

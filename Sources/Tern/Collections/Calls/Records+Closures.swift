@@ -21,7 +21,7 @@ extension Reader {
   }
 
   borrowing func record<Value>(_ id: Value.ID, _ schema: RecordSchema<Value>) throws -> Value? {
-    if let trace, slotWatch == nil, let snapshot: RecordSnapshot = trace.snapshot, snapshot.published.pause == nil,
+    if let trace, slotTracker == nil, let snapshot: RecordSnapshot = trace.snapshot, snapshot.published.pause == nil,
       let stored: RecordSnapshot.Stored = try snapshot.find(id, schema, trace)
     {
       try trace.proceed(after: 1)
@@ -30,7 +30,7 @@ extension Reader {
     }
     let key: RecordSchema<Value>.Key = try key(id, schema)
     guard let json: Bytes = try strings([key], schema)[0] else { return nil }
-    place?.add(1, to: .found)
+    callSite?.add(1, to: .found)
     return try schema.decode(json.array, id: key.id)
   }
 
@@ -64,8 +64,8 @@ extension Reader {
   public borrowing func count<Value>(of query: RecordQuery<Value>) throws -> Int {
     let query: RecordSearch<Value> = try RecordSearch(query, try schema()).resolved(in: self)
     let uncopied: Int = try cover(query, .count)
-    let count: Int = try search(query.schema) { [place] view in
-      defer { query.charge(place, in: view) }
+    let count: Int = try search(query.schema) { [callSite] view in
+      defer { query.charge(callSite, in: view) }
       return try SearchRun(query, in: view).count()
     }
     return count &+ uncopied
@@ -105,7 +105,7 @@ extension Reader {
       do { values.append(try get(key.name, as: Bytes.self)) } catch { throw RecordSchema<Value>.named(error, key) }
     }
     if values.contains(nil) {
-      direct.watch?.singleReadCount += 1
+      direct.tracker?.singleReadCount += 1
       try checkFirstSync()
     }
     return values
@@ -120,8 +120,8 @@ extension Reader {
   ) throws -> Result {
     let resolved: RecordSearch<Value> = try search.resolved(in: self)
     try cover(resolved, rows)
-    return try self.search(search.schema) { [place] view in
-      defer { resolved.charge(place, in: view) }
+    return try self.search(search.schema) { [callSite] view in
+      defer { resolved.charge(callSite, in: view) }
       return try body(resolved, view)
     }
   }
@@ -248,7 +248,7 @@ extension Writer {
       guard schema.partition(of: stored) == partition else { throw TernError.partitionChanges(key.name) }
     }
     _ = try checked(json, at: key, schema)
-    reader.direct.watch?.note(record: key.name, schema) { json }
+    reader.direct.tracker?.note(record: key.name, schema) { json }
   }
 
   /// See ``RecordCollection/update(_:_:)``. Here `change` runs once.
@@ -259,7 +259,7 @@ extension Writer {
     let schema: RecordSchema<Value> = try reader.schema()
     let key: RecordSchema<Value>.Key = try reader.key(id, schema)
     guard let old: Bytes = try reader.strings([key], schema)[0] else { return nil }
-    reader.place?.add(1, to: .found)
+    reader.callSite?.add(1, to: .found)
     var before: Value?
     let (record, json): (Value, Bytes) = try schema.update(old, at: key, final: schema.versions.final(for: self)) {
       record in
@@ -343,7 +343,7 @@ extension Writer {
 
   /// As `exists`, but a follower's transaction does not depend on the key's value.
   private borrowing func isPresent(_ key: Bytes) -> Bool {
-    guard let watch: KeyTracker = reader.direct.watch, watch.ids != nil, database.peek(key) != nil else {
+    guard let watch: KeyTracker = reader.direct.tracker, watch.ids != nil, database.peek(key) != nil else {
       return exists(key)
     }
     watch.references.append(key)

@@ -93,7 +93,7 @@ struct IDSpellings: Hashable, Sendable {
   /// The record's key in any closure. The other keys are in other slots, so `ClusterTransaction` looks for them after
   /// the run.
   func find(in db: borrowing Reader, _ schema: any PlacedSchema) throws(TernError) -> Bytes {
-    guard let watch: KeyTracker = db.slotWatch else { return find(in: db) }
+    guard let watch: KeyTracker = db.slotTracker else { return find(in: db) }
     guard let coverage: CopyCoverage = watch.coverage else {
       watch.dependencies += keys
       for key in keys { key.withKeyspaceBytes { watch.trace?.note($0) } }

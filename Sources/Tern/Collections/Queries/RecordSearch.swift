@@ -47,7 +47,7 @@ final class RecordSearch<Value: Record>: Sendable {
     steps = search.steps
     skipsUnreadable = search.skipsUnreadable
     let hasComposedIDs: Bool =
-      db.direct.watch?.purpose != .copies && IDSpellings.areAllComposed(in: search.schema.layout)
+      db.direct.tracker?.purpose != .copies && IDSpellings.areAllComposed(in: search.schema.layout)
     filters = Self.filters(condition, schema, hasComposedIDs: hasComposedIDs)
     shape = search.shape
     hasSubqueries = false
@@ -58,7 +58,7 @@ final class RecordSearch<Value: Record>: Sendable {
   func resolved(in db: borrowing Reader) throws -> RecordSearch {
     guard hasSubqueries || schema.layout.ids == .text && filters.contains(where: \.hasOpaquePart) else { return self }
     // In a closure of the program, each query is checked by itself.
-    if hasSubqueries, let watch: KeyTracker = db.direct.watch, watch.isExempt {
+    if hasSubqueries, let watch: KeyTracker = db.direct.tracker, watch.isExempt {
       watch.note(obstacle: TernError.noSubqueries(of: schema.layout.name).message)
       watch.trace?.host?.obstacles?.note(
         "a subquery in a query", of: schema.layout.name, advice: "read its values first, with distinct")

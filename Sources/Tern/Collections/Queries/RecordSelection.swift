@@ -74,7 +74,7 @@ public struct RecordSelection<Value: Record>: Sendable {
   ) async throws -> RecordPage<Value> {
     let search: RecordSearch<Value> = try RecordSearch(query, collection.schema)
     if size <= RecordSearch<Value>.lockedBudget, let snapshot: RecordSnapshot = collection.settled(consistency) {
-      let place: CallSiteHandle? = collection.place(.query, fileID, line)
+      let place: CallSiteHandle? = collection.callSite(.query, fileID, line)
       let began: Int = CallSiteHandle.now
       let page: RecordPage<Value>? = try snapshot.search(collection.schema) { view in
         guard let page: RecordPage<Value> = try search.pageInPlace(size, after: cursor, in: view) else { return nil }

@@ -76,7 +76,7 @@ extension RecordSearch {
   func resolvedCondition(in db: borrowing Reader) throws -> ConditionNode {
     let parts: [ConditionNode] = condition.parts(all: true)
     let indexed: [ConditionNode] = parts.indices.filter { !filters[$0].hasOpaquePart }.map { parts[$0] }
-    guard hasSubqueries, !indexed.isEmpty, db.direct.watch?.purpose != .copies else {
+    guard hasSubqueries, !indexed.isEmpty, db.direct.tracker?.purpose != .copies else {
       return try condition.resolved(in: db)
     }
     let others = RecordQuery<Value>(condition: RecordCondition(node: .all(indexed)), skipsUnreadable: skipsUnreadable)

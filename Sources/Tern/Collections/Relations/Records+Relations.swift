@@ -34,8 +34,8 @@ extension Reader {
   /// - Throws: as ``page(_:size:after:)``; ``TernError/Code/noIndex`` on a Redis Cluster.
   public borrowing func explain<Value>(_ query: RecordQuery<Value>, limit: Int? = nil) throws -> RecordQueryPlan {
     let query: RecordSearch<Value> = try RecordSearch(query, try schema())
-    direct.watch?.note(obstacle: "a Redis Cluster cannot explain a query")
-    guard direct.watch?.purpose != .copies else { throw query.schema.noIndexes }
+    direct.tracker?.note(obstacle: "a Redis Cluster cannot explain a query")
+    guard direct.tracker?.purpose != .copies else { throw query.schema.noIndexes }
     return try query.explain(limit: limit ?? .max, in: self)
   }
 }

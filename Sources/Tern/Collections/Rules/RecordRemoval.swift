@@ -16,7 +16,7 @@ struct RecordRemoval {
   /// - Parameter checked: the prefixes of collections whose unreadable records are no obstacle, as after another
   ///   instance has searched them
   init(of records: [RecordAddress], checked: [Bytes], in db: borrowing Reader) throws {
-    let coverage: CopyCoverage? = db.direct.watch?.coverage
+    let coverage: CopyCoverage? = db.direct.tracker?.coverage
     let engine: Engine = db.database.engine
     let schemas: [any NamedSchema] =
       coverage?.referring ?? engine.derived.followers.compactMap { ($0 as? IndexSet)?.schema as? any NamedSchema }

@@ -73,7 +73,7 @@ extension Writer {
       }
       let key: Bytes = try schema.key(Value.ID(clamping: id)).name
       let isTaken: Bool =
-        try reader.direct.watch?.probing(key) { exists(try reader.key(Value.ID(clamping: id), schema).name) }
+        try reader.direct.tracker?.probing(key) { exists(try reader.key(Value.ID(clamping: id), schema).name) }
         ?? exists(key)
       if !isTaken { return try RecordCollection<Value>.made(by: make, id: id) }
       skip = KeyWrite.step(after: max(skip, Bucket.count / 4))

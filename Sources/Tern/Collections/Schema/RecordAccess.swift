@@ -42,7 +42,7 @@ package struct RecordAccess<Value: Record>: Sendable {
   /// The ordered indexes, which may be incomplete.
   package func indexes(in db: borrowing Reader) throws(TernError) -> IndexView {
     guard db.database.index == 0 else { throw .collectionOutsideDatabase0 }
-    db.direct.watch?.note(obstacle: "a Redis Cluster cannot search '\(layout.name)' by words or vectors")
+    db.direct.tracker?.note(obstacle: "a Redis Cluster cannot search '\(layout.name)' by words or vectors")
     let view: IndexView = try schema.indexes(in: db)
     // The caller also reads indexes of its own, which have no ranges.
     view.noteAllDocuments()

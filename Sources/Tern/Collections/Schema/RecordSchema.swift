@@ -363,13 +363,13 @@ final class RecordSchema<Value: Record>: NamedSchema {
     if let problem { throw problem }
     guard var view: IndexView = IndexView(db.database.engine, where: { $0.schema === self }) else {
       // The program may declare the collection later.
-      if db.trace != nil { db.direct.watch?.hasUnnamedKeys = true }
+      if db.trace != nil { db.direct.tracker?.hasUnnamedKeys = true }
       throw noIndexes
     }
     if view.progress != nil { db.noteIncompleteData() }
     if view.isEmpty { try db.checkFirstSync() }
     view.notes = db.trace?.notes
-    view.reads = db.direct.watch?.ranges
+    view.reads = db.direct.tracker?.ranges
     return view
   }
 

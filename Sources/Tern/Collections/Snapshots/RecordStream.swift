@@ -56,7 +56,7 @@ public struct RecordStream<Value: Record>: AsyncSequence, Sendable {
       defer { meter?.end() }
       var pager: SnapshotPager<Value> = try meter.run { try SnapshotPager(search, snapshot) }
       if let meter, let places: CallSiteTable = selection.collection.places {
-        pager.payer = (meter.place, places.profile)
+        pager.payer = (meter.callSite, places.profile)
       }
       return pager
     }
@@ -65,7 +65,7 @@ public struct RecordStream<Value: Record>: AsyncSequence, Sendable {
   private func snapshot(for search: RecordSearch<Value>) async throws -> (resolved: RecordSearch<Value>, RecordSnapshot)
   {
     try await selection.collection.host.query(consistency) { db in
-      db.direct.watch?.note(obstacle: TernError.noCommonMoment.message)
+      db.direct.tracker?.note(obstacle: TernError.noCommonMoment.message)
       try selection.collection.schema.indexes(in: db).complete().noteAllDocuments()
       return (try search.resolved(in: db), try Node.result(db.trace?.snapshot))
     }

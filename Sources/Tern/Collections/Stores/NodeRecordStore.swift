@@ -111,7 +111,7 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
         try await leader.commitChange(of: .value(of: key.name), plain: plain, meter: meter) { stored, _ in
           result = nil
           guard let stored else { return KeyChange(key: key.name, action: .nothing) }
-          meter?.place.add(1, to: .found)
+          meter?.callSite.add(1, to: .found)
           var old: Value?
           let (record, json): (Value, Bytes) = try schema.update(stored, at: key, final: final) { record in
             if schema.hasReferences { old = record }

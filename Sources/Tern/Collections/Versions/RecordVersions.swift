@@ -44,7 +44,7 @@ final class RecordVersions: Sendable {
   @inline(__always)
   func final(for db: borrowing Writer) -> Int {
     guard isReversible else { return current }
-    if let watch: KeyTracker = db.reader.direct.watch, !watch.dependencies.contains(key) {
+    if let watch: KeyTracker = db.reader.direct.tracker, !watch.dependencies.contains(key) {
       watch.dependencies.append(key)
     }
     return final(in: db.database.engine)

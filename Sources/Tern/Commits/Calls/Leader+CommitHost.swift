@@ -8,7 +8,7 @@ internal import TernNode
 
 extension Leader: CommitHost {
   package var commitOptions: CommitOptions { CommitOptions(database: database, limit: limit, durability: durability) }
-  package var checksSlots: Bool { node.closures.watchesKeys }
+  package var checksSlots: Bool { node.closures.tracksKeys }
   package var newestSnapshot: RecordSnapshot? { node.reads.newest }
 
   package var commitDriver: any CommitDriver {
@@ -18,7 +18,7 @@ extension Leader: CommitHost {
     }
   }
 
-  package func meter(_ kind: CallKind, at site: CallSite) -> CallMeter? { node.places.meter(site, kind) }
+  package func meter(_ kind: CallKind, at site: CallSite) -> CallMeter? { node.callSites.meter(site, kind) }
 
   package nonisolated(nonsending) func perform(
     _ request: CommitRequest, of call: CommitCall, on driver: any CommitDriver

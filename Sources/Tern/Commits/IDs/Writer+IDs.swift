@@ -12,7 +12,7 @@ extension Writer {
   package borrowing func newID(from key: Bytes, span: Int = 1, next: (_ last: Int) -> Int?)
     throws(TernError) -> Int
   {
-    if let ids: CallIDs = reader.direct.watch?.ids {
+    if let ids: CallIDs = reader.direct.tracker?.ids {
       useOnly([], of: key)
       let stored: Int = try counter(key)
       guard let id: Int = ids.newID(from: key, stored: stored, span: span, database: database.index, next: next) else {
@@ -36,8 +36,8 @@ extension Writer {
   /// Raises the counter so that it never hands out these ids, which were chosen outside the closure. It does nothing if
   /// the closure runs for an older leader or for a Redis Cluster, where raising the counter would cause conflicts.
   borrowing func markUsed(_ use: IDUse) {
-    if let ids: CallIDs = reader.direct.watch?.ids { return ids.raise(use.counter, to: use.last) }
-    let runsOnRealData: Bool = reader.direct.watch?.ranges == nil && !runsOnCopies
+    if let ids: CallIDs = reader.direct.tracker?.ids { return ids.raise(use.counter, to: use.last) }
+    let runsOnRealData: Bool = reader.direct.tracker?.ranges == nil && !runsOnCopies
     guard runsOnRealData, let untracked = try? Writer(database.engine, database.index, coder: coder) else { return }
     if let sequences { return sequences.markUsed(use, in: untracked) }
     _ = try? untracked.newID(from: use.counter) { _ in use.last }
@@ -56,12 +56,12 @@ extension Writer {
 
   /// Whether it is worth calling `useOnly` to declare the hash fields that the closure reads. This is true on a Redis
   /// Cluster, and on a follower whose leader accepts batches.
-  package var tracksFields: Bool { runsOnCopies || reader.direct.watch?.ids != nil }
+  package var tracksFields: Bool { runsOnCopies || reader.direct.tracker?.ids != nil }
 
   /// On a follower, adds a ZADD to the writes that are sent to the leader, even if the follower's copy of the sorted
   /// set already has the member. The leader may have removed the member in the meantime.
   package borrowing func addOnLeader(_ key: Bytes, score: Double, member: Int) {
-    guard reader.direct.watch?.ids != nil else { return }
+    guard reader.direct.tracker?.ids != nil else { return }
     database.effects.begin(database.index, 4, "ZADD")
     for word in [key, Bytes(score), Bytes(member)] { database.effects.argument(word.array) }
   }

@@ -219,7 +219,7 @@ final class Referee {
           guard let record = records.popFirst() else { return }
           let request: KeyspaceRequest =
             requests.popFirst() ?? KeyspaceRequest(words: scan.arguments.map { Bytes(Array($0.buffer)) })
-          notes.watchScript(request, in: core.engine) { commands.run(record, scan.arguments, into: &replies) }
+          notes.trackScript(request, in: core.engine) { commands.run(record, scan.arguments, into: &replies) }
         }
       } else {
         try forEach(bytes) {
