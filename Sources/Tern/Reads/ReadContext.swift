@@ -110,6 +110,6 @@ package final class ReadContext: Sendable {
   /// belongs to Tern itself, in which case the caller measures it with a `CallMeter`.
   @inline(__always)
   func callSite(of target: ReadTarget, thread: UInt) -> CallSiteHandle? {
-    target.site.line == 0 ? nil : callSites?.place(target.site, target.kind, thread: thread)
+    target.site.line == 0 ? nil : callSites?.handle(target.site, target.kind, thread: thread)
   }
 }

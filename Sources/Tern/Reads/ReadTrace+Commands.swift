@@ -43,7 +43,7 @@ extension ReadTrace {
 
   private func run(_ request: KeyspaceRequest, on engine: Engine, database: Int, tracker: KeyTracker?) throws -> Reply {
     try notingExpiredKeys(of: engine) {
-      try request.run(engine, database: database, mayWrite: false, watch: tracker, inClosure: true)
+      try request.run(engine, database: database, mayWrite: false, tracker: tracker, inClosure: true)
     }
   }
 

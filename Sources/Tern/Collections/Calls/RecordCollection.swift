@@ -153,7 +153,7 @@ public struct RecordCollection<Value: Record>: Sendable {
 
   @inline(__always)
   private func beginGet(isFound: Bool, _ fileID: StaticString, _ line: UInt) -> (CallSiteHandle?, began: Int) {
-    guard let callSite: CallSiteHandle = place(.get, fileID, line) else { return (nil, 0) }
+    guard let callSite: CallSiteHandle = callSite(.get, fileID, line) else { return (nil, 0) }
     if isFound { callSite.add(1, to: .found) }
     return (callSite, callSite.beginBrief())
   }

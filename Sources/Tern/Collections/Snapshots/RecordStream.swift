@@ -56,7 +56,7 @@ public struct RecordStream<Value: Record>: AsyncSequence, Sendable {
       defer { meter?.end() }
       var pager: SnapshotPager<Value> = try meter.run { try SnapshotPager(search, snapshot) }
       if let meter, let callSites: CallSiteTable = selection.collection.callSites {
-        pager.payer = (meter.place, callSites.profile)
+        pager.payer = (meter.callSite, callSites.profile)
       }
       return pager
     }
