@@ -134,7 +134,7 @@ import Testing
   }
 
   @Test func `the tool keeps a far too long row from the program, unless that column is ignored`() throws {
-    let file = "full_name,note\na,\"\(String(repeating: "\n", count: 1 << 20))\"\n"
+    let file = "full_name,note\na,\"\(String(repeating: "\n", count: 2 << 20))\"\n"
     var requestCount = 0
     office.fault = {
       requestCount += 1

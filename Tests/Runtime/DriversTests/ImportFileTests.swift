@@ -112,7 +112,7 @@ import Testing
   @Test func `exported text is never a formula, and a number stays one`() {
     let json = #"{"a":"=1","b":" +1","c":"\t@x","d":-1,"e":"\u002d1","f":"'=1","g":"'tis"}"#
     let row = CSVWriter(columns: "abcdefg".map(String.init)).row(of: Array(json.utf8))
-    #expect(String(decoding: row, as: UTF8.self) == #""'=1","' +1","'\#t@x",-1,"'-1","''=1","'tis"\#n"#)
+    #expect(String(decoding: row, as: UTF8.self) == #""'=1","' +1","'\#t'@x",-1,"'-1","''=1","'tis"\#n"#)
   }
 
   @Test func `no cell begins like a formula, wherever a spreadsheet splits a text`() {
