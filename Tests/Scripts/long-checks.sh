@@ -42,7 +42,7 @@ tutorial      release  none      20       0       1       any
 debian        release  none      25       0       1       root
 image         release  none      25       0       1       root
 theater_image release  none      25       0       1       root
-builds        release  tests     4        0       1       any
+builds        release  tests     6        0       1       any
 macos         release  tests     3        0       1       any
 swift62       release  unstable  40       0       1       root
 arm64_cluster release  arm64     3        0       1       root

@@ -73,6 +73,8 @@ extension RecordIndex where Value: Record {
 struct RecordField: @unchecked Sendable {
   let path: AnyKeyPath
   let isArray: Bool
+  /// Whether Tern has formed this field for the record's id, which is then certain in every build.
+  var isKnownID: Bool = false
   let reader: FieldReader
   /// nil unless a declaration names the field.
   private(set) var declaredIdentity: FieldIdentity?

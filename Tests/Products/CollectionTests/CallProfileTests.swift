@@ -114,6 +114,7 @@ private final class Profiled {
     #expect(try profiled.above("index") == #"index(\.owner, \.cost)"#)
     _ = try bare.where(\.cost > 5).order(by: \.day).page(2)
     #expect(try profiled.above("index") == #"index(\.cost), index(\.day)"#)
+    guard KeyPathLayout.isKnown else { return }
     _ = try bare.where(\.cost == 5 || \.owner.folded == "eve").all()
     #expect(try profiled.above("index") == #"index(\.cost), index(\.owner.folded)"#)
   }

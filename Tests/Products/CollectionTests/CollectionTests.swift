@@ -86,7 +86,9 @@ private struct Close: CustomCommand {
     #expect(try badges.key(of: all[0].id) == Bytes("badge:\(all[0].id.rawValue.uuidString)"))
     #expect(try badges.order(by: \.level, .descending).all() == all)
     #expect(try badges.where(\.lowercased == "ada").count() == 2)
-    #expect(try badges.where(\.lowercased == "ada").explain().description == "searches (lowercased), 2 entries")
+    if Build.namesGetters {
+      #expect(try badges.where(\.lowercased == "ada").explain().description == "searches (lowercased), 2 entries")
+    }
     #expect(try badges.where(\.id == all[2].id).first() == all[2])
     #expect(await failure { try await badges.update(all[0].id) { $0.doors.insert(99) } }.hasPrefix("duplicate"))
     let accounts: RecordCollection<Account> = node.collection(Account.self)

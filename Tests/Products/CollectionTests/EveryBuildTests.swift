@@ -46,7 +46,12 @@ private struct Marked: Record {
     func encode(forIndex encoder: inout IndexEncoder) { encoder.append(0) }
   }
 
-  var mark = Only.only, id: Int, other = Only.only, code: String, last = Only.only, name: String
+  enum Sole: Codable, Indexable {
+    case sole
+    func encode(forIndex encoder: inout IndexEncoder) { encoder.append(0) }
+  }
+
+  var mark = Only.only, id: Int, other = Sole.sole, code: String, last = Only.only, name: String
   static let indexes = [unique(\.code), unique(\.name.folded), index(\.other)]
 }
 

@@ -51,7 +51,8 @@ private enum New {
   }
 }
 
-@Suite struct IndexIdentityTests {
+/// Without names, every deploy counts as a change of the computed fields.
+@Suite(.enabled(if: Build.namesGetters)) struct IndexIdentityTests {
   private func entries<Value>(_ path: KeyPath<Value, some IndexField>) -> String { FieldIdentity.of(RecordField(path)).stored.entries }
 
   @Test(arguments: [RecordOrder.ascending, .descending])

@@ -50,7 +50,7 @@ private struct Site: Record {
     let vote = Vote(id: PairID(id, 5))
     #expect(try node.write { db in try [db.insertIfAbsent(vote), db.insertIfAbsent(vote)] } == [true, false])
     #expect(await failure { try await taggings.insertIfAbsent(Tagging(account: "c", tag: "")) }.hasPrefix("reference"))
-    #expect(await failure { _ = try taggings.where(\.id > PairID("a", "")).count() }.contains("PairID in 'id' by order"))
+    #expect(await failure { _ = try taggings.where(\.id > PairID("a", "")).count() }.contains("cannot compare the PairID"))
     let long = Tagging(account: "a,b", tag: String(repeating: "x", count: 246))
     #expect(await failure { try await taggings.insertIfAbsent(long) }.hasPrefix("notEncodable"))
     let client = try TestClient(port: try #require(node.port))

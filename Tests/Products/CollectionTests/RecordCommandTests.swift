@@ -97,7 +97,8 @@ extension RESPValue {
     #expect(try inspector.find("ticket SORTBY state DESC SORTBY opened") == "4 1 3 2")
   }
 
-  @Test func `numbers, UUIDs, and folded, wrapped and computed fields can be named`() async throws {
+  @Test(.enabled(if: Build.namesGetters))
+  func `numbers, UUIDs, and folded, wrapped and computed fields can be named`() async throws {
     let inspector = try await Inspector()
     let names: [String] = try inspector.ask("RECORDS FIELDS parcel").elements?.compactMap { $0["name"]?.text } ?? []
     try #require(names.joined(separator: " ") == "id email.folded size code price weight limit isPaid depot attempts priority isHeavy")

@@ -64,6 +64,7 @@ extension RecordField {
   }
 
   func isID<Value: Record>(of type: Value.Type) -> Bool {
+    if isKnownID { return true }
     guard Swift.type(of: path).valueType == Value.ID.self else { return false }
     let identity: FieldIdentity = .of(self)
     return identity.certainty == .exact ? identity.propertyName == "id" : isSame(as: .id(of: type))
@@ -71,5 +72,9 @@ extension RecordField {
 
   /// One key path for all of Tern's own uses, so that they are equal even without symbols.
   @inline(never)
-  static func id<Value: Record>(of type: Value.Type) -> RecordField { RecordField(\Value.id) }
+  static func id<Value: Record>(of type: Value.Type) -> RecordField {
+    var field = RecordField(\Value.id)
+    field.isKnownID = true
+    return field
+  }
 }

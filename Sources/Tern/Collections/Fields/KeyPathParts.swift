@@ -94,8 +94,8 @@ struct KeyPathParts {
 
   private typealias Property = (name: String, type: Any.Type)
 
-  /// A property without bytes, such as an enum with one case, has the offset of the next property. The rest of the
-  /// path shows which of them is meant.
+  /// A property without bytes, such as an enum with one case, has the offset 0, or that of the next property. The rest
+  /// of the path shows which property is meant.
   private mutating func correctSharedOffsets(root: Any.Type, valueType: Any.Type) {
     var owner: Any.Type = root
     for index in parts.indices {
@@ -104,9 +104,9 @@ struct KeyPathParts {
       if candidates.count > 1 {
         candidates.removeAll { !canBe(partAt: index, type: $0.type, valueType: valueType) }
         if candidates.count != 1 { isAmbiguous = true }
-        parts[index].corrected = candidates.last?.name
+        parts[index].corrected = candidates.first?.name
       }
-      guard let property: Property = candidates.last else {
+      guard let property: Property = candidates.first else {
         // With an unknown layout, a getter that Darwin describes by its name is only recognized here.
         if !KeyPathLayout.isKnown, !Reflection.storedProperties(of: owner).isEmpty {
           parts[index].getter = (0, GetterName(text: String(parts[index].described), certainty: .unknown))
@@ -117,10 +117,15 @@ struct KeyPathParts {
     }
   }
 
+  /// The properties that may share the offset of the named one. The only property with bytes comes first.
   private static func properties(of owner: Any.Type, atOffsetOf name: Substring) -> [Property] {
-    let following: ArraySlice<Property> = Reflection.storedProperties(of: owner).drop { $0.name != name }
-    let emptyCount: Int = following.prefix { size(of: $0.type) == 0 }.count
-    return Array(following.prefix(emptyCount + 1))
+    let all: [Property] = Reflection.storedProperties(of: owner)
+    let following: ArraySlice<Property> = all.drop { $0.name != name }
+    guard !following.isEmpty else { return [] }
+    func isEmpty(_ property: Property) -> Bool { size(of: property.type) == 0 }
+    let isAtStart: Bool = all[..<following.startIndex].allSatisfy(isEmpty)
+    let empty: [Property] = isAtStart ? all.filter(isEmpty) : Array(following.prefix(while: isEmpty))
+    return following.drop(while: isEmpty).prefix(1) + empty
   }
 
   private func canBe(partAt index: Int, type: Any.Type, valueType: Any.Type) -> Bool {
