@@ -65,7 +65,7 @@ package struct RecordWrite: Sendable {
 /// Changes of one slot that are applied together, if all that their closure has seen is unchanged.
 package struct SlotCommit: Sendable {
   /// A key, or one field of a hash, whose state a commit checks.
-  package struct Place: Hashable, Sendable {
+  package struct KeyOrField: Hashable, Sendable {
     package let key: [UInt8]
     package let field: [UInt8]?
 
@@ -87,12 +87,12 @@ package struct SlotCommit: Sendable {
       self.expiry = expiry
     }
 
-    package static func absent(_ place: Place) -> State { State(bytes: [], expiry: place.field == nil ? -2 : -1) }
+    package static func absent(_ item: KeyOrField) -> State { State(bytes: [], expiry: item.field == nil ? -2 : -1) }
 
     package var string: [UInt8]? { bytes.first == UInt8(ascii: "s") ? Array(bytes.dropFirst()) : nil }
   }
 
-  package var seen: [(place: Place, state: State)] = []
+  package var seen: [(item: KeyOrField, state: State)] = []
   /// Each with the fingerprint of the state that the closure has seen.
   package var ranges: [(range: RangeRead, fingerprint: [UInt8])] = []
   /// The reply has the present states, whether or not they are the ones that were seen.
@@ -122,8 +122,8 @@ package struct SlotCommit: Sendable {
     var arguments: [[UInt8]] = [
       Array("commit".utf8), ServerScript.text(isQuestion ? 1 : 0), ServerScript.text(seen.count),
     ]
-    for (place, state) in seen {
-      arguments += ServerScript.counted([place.key] + (place.field.map { [$0] } ?? []))
+    for (item, state) in seen {
+      arguments += ServerScript.counted([item.key] + (item.field.map { [$0] } ?? []))
       arguments += [ServerScript.fingerprint(state.bytes), ServerScript.text(state.expiry)]
     }
     arguments.append(ServerScript.text(ranges.count))
@@ -141,7 +141,7 @@ package struct SlotCommit: Sendable {
     let indexes: [[UInt8]] =
       records.map { $0.record.placement.indexKey($0.record.bucket) } + ranges.map(\.range.indexKey)
     var known: Set<[UInt8]> = []
-    let named: [[UInt8]] = (indexes + seen.map(\.place.key) + keys).filter { known.insert($0).inserted }
+    let named: [[UInt8]] = (indexes + seen.map(\.item.key) + keys).filter { known.insert($0).inserted }
     // While its slot moves, one key is either here or there. But a command may remove it, and the next one would then
     // be refused.
     let isOneStep: Bool =

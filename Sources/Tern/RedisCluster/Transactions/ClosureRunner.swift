@@ -102,7 +102,7 @@ final class ClosureRunner: Sendable {
     }
   }
 
-  private static func load(_ state: SlotCommit.State, at item: SlotCommit.Place, into core: NodeCore, now: Int64)
+  private static func load(_ state: SlotCommit.State, at item: SlotCommit.KeyOrField, into core: NodeCore, now: Int64)
     throws(CommandError)
   {
     guard let string: [UInt8] = state.string else {

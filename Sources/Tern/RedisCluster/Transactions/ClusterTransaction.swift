@@ -9,7 +9,7 @@ internal import TernSharding
 /// same script applies the effects if all that the closure has seen is unchanged, and otherwise returns the present
 /// values. So a closure takes a round trip for each key that it reads, and one for its writes.
 struct ClusterTransaction {
-  private typealias Item = SlotCommit.Place
+  private typealias Item = SlotCommit.KeyOrField
 
   /// The task has to wait for the slot lock. In a busy pool, each of its steps would then delay the later transactions.
   private struct MustLeavePool: Error {}
@@ -346,8 +346,8 @@ struct ClusterTransaction {
     for (i, state) in zip(attempt.items.indices, reading.states) {
       let item: Item = attempt.items[i]
       states[item] = state
-      guard !state.bytes.isEmpty, attempt.commit.seen[i].place != item else { continue }
-      if let bucket: Int = Bucket.split(attempt.commit.seen[i].place.key)?.bucket {
+      guard !state.bytes.isEmpty, attempt.commit.seen[i].item != item else { continue }
+      if let bucket: Int = Bucket.split(attempt.commit.seen[i].item.key)?.bucket {
         locations.buckets[Bytes(item.key)] = bucket
       }
     }

@@ -58,7 +58,7 @@ final class CopyCoverage {
   /// - Parameter fields: nil for the whole value
   func require(_ key: Bytes, fields: [Bytes]?, at position: Int) throws(TernError) {
     guard !isAssuming, !overwritten.contains(key) else { return }
-    let isKnown: Bool = SlotCommit.Place.all(of: key, fields: fields).allSatisfy { copies.states[$0] != nil }
+    let isKnown: Bool = SlotCommit.KeyOrField.all(of: key, fields: fields).allSatisfy { copies.states[$0] != nil }
     guard !isKnown, !copies.newNames.includes(key.array, at: .key(position)) else { return }
     throw stop(for: "'\(key)'", lacking: [.key(position): key.array])
   }
@@ -125,7 +125,7 @@ final class CopyCoverage {
     for (position, rival) in writes.takeUncounted(of: placement.schema) {
       switch rival {
       case .id(let key):
-        if overwritten.contains(key), copies.states[SlotCommit.Place(key.array)] == nil { names[position] = key.array }
+        if overwritten.contains(key), copies.states[SlotCommit.KeyOrField(key.array)] == nil { names[position] = key.array }
       case .value(let range): if copies.ranges[range] == nil { names[position] = range.name }
       }
     }
@@ -142,9 +142,9 @@ final class CopyCoverage {
   }
 }
 
-extension SlotCommit.Place {
+extension SlotCommit.KeyOrField {
   /// - Parameter fields: nil for the whole value
-  static func all(of key: Bytes, fields: [Bytes]?) -> [SlotCommit.Place] {
-    fields?.map { SlotCommit.Place(key.array, field: $0.array) } ?? [SlotCommit.Place(key.array)]
+  static func all(of key: Bytes, fields: [Bytes]?) -> [SlotCommit.KeyOrField] {
+    fields?.map { SlotCommit.KeyOrField(key.array, field: $0.array) } ?? [SlotCommit.KeyOrField(key.array)]
   }
 }

@@ -10,12 +10,12 @@ final class Guesses: Sendable {
   private static let bytesMax: Int = 32
   private static let itemsMax: Int = 8
 
-  private let moments: Mutex<[SlotCommit.Place: SlotCopies.States]> = Mutex([:])
+  private let moments: Mutex<[SlotCommit.KeyOrField: SlotCopies.States]> = Mutex([:])
 
   /// The values that the last transaction with this key has left.
-  func moment(with item: SlotCommit.Place) -> SlotCopies.States? { moments.withLock { $0[item] } }
+  func moment(with item: SlotCommit.KeyOrField) -> SlotCopies.States? { moments.withLock { $0[item] } }
 
-  func note(_ states: [(item: SlotCommit.Place, state: SlotCommit.State)]) {
+  func note(_ states: [(item: SlotCommit.KeyOrField, state: SlotCommit.State)]) {
     var moment: SlotCopies.States = [:]
     for (item, state) in states where moment.count < Self.itemsMax && item.field == nil && state.expiry == -1 {
       if let string: [UInt8] = state.string, string.count <= Self.bytesMax { moment[item] = state }

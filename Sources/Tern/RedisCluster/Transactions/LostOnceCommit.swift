@@ -6,7 +6,7 @@ struct LostOnceCommit {
   /// The record is missing, and that proves nothing.
   struct Inconclusive: Error {}
 
-  private let item: SlotCommit.Place
+  private let item: SlotCommit.KeyOrField
   /// The end of the record's lifetime, by the server's clock and by the uptime of this process.
   private let end: (serverTime: Int64, uptime: Duration)
 
@@ -18,7 +18,7 @@ struct LostOnceCommit {
     else {
       return nil
     }
-    item = SlotCommit.Place(key)
+    item = SlotCommit.KeyOrField(key)
     end = (state.expiry, uptime + .milliseconds(state.expiry &- serverTime))
   }
 

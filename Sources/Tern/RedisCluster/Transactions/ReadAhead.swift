@@ -17,8 +17,8 @@ struct ReadAhead {
   private static let bytesMax: Int = 8 << 20
 
   /// By the closure's names, and by those on the cluster.
-  private var items: [(item: SlotCommit.Place, stored: SlotCommit.Place)] = []
-  private var knownItems: Set<SlotCommit.Place> = []
+  private var items: [(item: SlotCommit.KeyOrField, stored: SlotCommit.KeyOrField)] = []
+  private var knownItems: Set<SlotCommit.KeyOrField> = []
   private var ranges: [RangeRead] = []
   private var knownRanges: Set<RangeRead> = []
   /// Without those that a conflict has caused.
@@ -43,7 +43,7 @@ struct ReadAhead {
     copiedIndexes.formUnion(reading.buckets.keys)
     let lacked: [UInt8]? = run.coverage.lackedKey
     for (i, item) in attempt.items.enumerated() where !reading.states[i].bytes.isEmpty || item.key == lacked {
-      if knownItems.insert(item).inserted { items.append((item, attempt.commit.seen[i].place)) }
+      if knownItems.insert(item).inserted { items.append((item, attempt.commit.seen[i].item)) }
     }
     for range in attempt.commit.ranges.map(\.range) {
       let count: Int = range.extent == .count ? 0 : reading.ranges[range]?.count ?? 0

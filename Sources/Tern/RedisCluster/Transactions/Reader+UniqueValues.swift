@@ -35,7 +35,7 @@ extension Reader {
         continue
       }
       // Duplicates that are older than their index stay.
-      if coverage.copies[SlotCommit.Place(record.key)].string != nil,
+      if coverage.copies[SlotCommit.KeyOrField(record.key)].string != nil,
         try uniqueValues(at: key, placement).contains(value)
       {
         continue

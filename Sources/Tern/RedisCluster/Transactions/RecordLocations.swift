@@ -29,7 +29,7 @@ struct RecordLocations {
     for (key, found) in zip(wanted.map(\.key), results) {
       buckets[key] = .some(found?.bucket)
       if let found {
-        states[SlotCommit.Place(key.array)] = SlotCommit.State(
+        states[SlotCommit.KeyOrField(key.array)] = SlotCommit.State(
           bytes: Array("s".utf8) + found.value, expiry: found.expiry)
       }
     }

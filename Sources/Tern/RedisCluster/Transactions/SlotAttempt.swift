@@ -17,7 +17,7 @@ struct SlotAttempt {
 
   private(set) var commit: SlotCommit = SlotCommit()
   /// Those of `commit.seen`, by the closure's names.
-  private(set) var items: [SlotCommit.Place] = []
+  private(set) var items: [SlotCommit.KeyOrField] = []
   /// All keys and channels on the cluster.
   private var names: [[UInt8]] = []
 
@@ -54,7 +54,7 @@ struct SlotAttempt {
   /// Asks for those of the values that one script can read.
   var questionInFirstSlot: SlotAttempt {
     let slot: Int? = slot
-    let kept: [Int] = items.indices.filter { HashSlot.of(commit.seen[$0].place.key) == slot }
+    let kept: [Int] = items.indices.filter { HashSlot.of(commit.seen[$0].item.key) == slot }
     var question: SlotAttempt = self
     question.items = kept.map { items[$0] }
     question.commit = SlotCommit()
@@ -87,11 +87,11 @@ struct SlotAttempt {
   }
 
   /// Adds to a question, unless that needs another slot.
-  mutating func alsoAsk(for others: [(item: SlotCommit.Place, stored: SlotCommit.Place)], _ ranges: [RangeRead]) {
+  mutating func alsoAsk(for others: [(item: SlotCommit.KeyOrField, stored: SlotCommit.KeyOrField)], _ ranges: [RangeRead]) {
     guard let first: [UInt8] = others.first?.stored.key ?? ranges.first?.indexKey else { return }
     let slot: Int = slot ?? HashSlot.of(first)
     func isNear(_ key: [UInt8]) -> Bool { !commit.isForRedisCluster || HashSlot.of(key) == slot }
-    let knownItems: Set<SlotCommit.Place> = Set(items)
+    let knownItems: Set<SlotCommit.KeyOrField> = Set(items)
     for (item, stored) in others where !knownItems.contains(item) && isNear(stored.key) {
       items.append(item)
       commit.seen.append((stored, .absent(item)))
@@ -113,7 +113,7 @@ struct SlotAttempt {
       let record: PlacedRecord? = new?.string?.withUnsafeBytes { placement.place(key.array, $0) }
       let former: Int? = placement.isPartitioned ? locations.buckets[key] ?? nil : placement.home(of: key.array)
       guard let bucket: Int = record?.bucket ?? former ?? run.coverage.writes.buckets[key] else { return }
-      let existed: Bool = !copies[SlotCommit.Place(key.array)].bytes.isEmpty
+      let existed: Bool = !copies[SlotCommit.KeyOrField(key.array)].bytes.isEmpty
       if let former, former != bucket, existed {
         throw .severalSlots(placement.tag(former) + key.array, placement.tag(bucket) + key.array)
       }
@@ -129,9 +129,9 @@ struct SlotAttempt {
       commit.keys.append(name)
     }
     names.append(name)
-    for item in SlotCommit.Place.all(of: key, fields: run.tracker.fields[key]) {
+    for item in SlotCommit.KeyOrField.all(of: key, fields: run.tracker.fields[key]) {
       items.append(item)
-      commit.seen.append((SlotCommit.Place(name, field: item.field), copies[item]))
+      commit.seen.append((SlotCommit.KeyOrField(name, field: item.field), copies[item]))
     }
   }
 
@@ -139,12 +139,12 @@ struct SlotAttempt {
   /// this transaction.
   private mutating func guardAbsentRecords(of tracker: KeyTracker, _ locations: RecordLocations) {
     guard let bucket: Int = slot.flatMap(Bucket.inSlot) else { return }
-    let guarded: Set<SlotCommit.Place> = Set(items)
+    let guarded: Set<SlotCommit.KeyOrField> = Set(items)
     for key in tracker.keys where locations.buckets[key] == .some(nil) {
-      let item = SlotCommit.Place(key.array)
+      let item = SlotCommit.KeyOrField(key.array)
       guard !guarded.contains(item) else { continue }
       items.append(item)
-      commit.seen.append((SlotCommit.Place(Bucket.tag(bucket) + key.array), .absent(item)))
+      commit.seen.append((SlotCommit.KeyOrField(Bucket.tag(bucket) + key.array), .absent(item)))
     }
   }
 }

@@ -3,7 +3,7 @@ internal import TernSharding
 
 /// What a transaction knows of its slot. Records have the keys that they have on a node.
 struct SlotCopies {
-  typealias States = [SlotCommit.Place: SlotCommit.State]
+  typealias States = [SlotCommit.KeyOrField: SlotCommit.State]
 
   /// These and `ranges` have all existed at one moment.
   private(set) var states: States = [:]
@@ -44,13 +44,13 @@ struct SlotCopies {
   }
 
   /// Notes a record that another bucket has, although the closure has found its id to be free.
-  mutating func noteRival(at item: SlotCommit.Place) {
+  mutating func noteRival(at item: SlotCommit.KeyOrField) {
     takenElsewhere.insert(item.key)
     states[item] = nil
   }
 
   /// What the closure finds at a key or hash field.
-  subscript(item: SlotCommit.Place) -> SlotCommit.State { states[item] ?? assumed[item] ?? .absent(item) }
+  subscript(item: SlotCommit.KeyOrField) -> SlotCommit.State { states[item] ?? assumed[item] ?? .absent(item) }
 }
 
 /// The server's answer to a `SlotCommit` that it has not applied: the slot at one moment.

@@ -3,7 +3,7 @@ import TernBackup
 import Testing
 
 /// An idle backup, in virtual time.
-@Suite struct RestTests {
+@Suite struct IdlePeriodTests {
   @Test(arguments: [true, false])
   func `an idle backup uploads nothing and rarely lists, despite pings, until the next write`(hasQuorum: Bool) {
     let scene = IdleScene(hasQuorum: hasQuorum)
