@@ -22,7 +22,9 @@ public struct SimulatedInstance: KeyspaceTransacting {
   public var coder: any ValueCoder { cluster.coder }
 
   /// Whether this instance currently considers itself the leader.
-  public var isLeader: Bool { cluster.stateLock.withLock { (try? cluster.running(name))?.core?.leaderAddress == .here } }
+  public var isLeader: Bool {
+    cluster.stateLock.withLock { (try? cluster.running(name))?.core?.leaderAddress == .here }
+  }
 
   /// The health report of this instance: the problems that it has diagnosed, and whether it is ready. See
   /// `Node.health`.

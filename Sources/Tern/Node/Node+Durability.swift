@@ -96,9 +96,9 @@ extension Node {
     var target = ReadTarget(database: database, site: CallSite(fileID, line))
     target.isAwaited = false
     if let error: any Error = reads.context.evaluate(
-      snapshot, target: target, needs: ReadNeeds(), on: reads, { value = try body($0) })
-      .error
-    {
+      snapshot, target: target, needs: ReadNeeds(), on: reads, { value = try body($0) }
+    )
+    .error {
       throw error
     }
     return try Node.result(value)

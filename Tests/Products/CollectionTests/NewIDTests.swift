@@ -97,7 +97,9 @@ private struct TakeSlip: CustomCommand {
   /// that never gets its lease serves no read, so every task could be waiting for it.
   private func slowDown(_ name: String) throws {
     try cluster.setLag(.milliseconds(250), of: name)
-    cluster.stateLock.withLock { cluster.world.after(2000) { world in world.lags = world.lags.filter { $0.value < 250 } } }
+    cluster.stateLock.withLock {
+      cluster.world.after(2000) { world in world.lags = world.lags.filter { $0.value < 250 } }
+    }
   }
 
   private func disturb() throws {

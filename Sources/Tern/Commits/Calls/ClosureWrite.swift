@@ -52,7 +52,9 @@ final class ClosureWrite {
     case .verdict(.applied):
       if let failure { throw failure }
       if call.reads != nil {
-        driver.state.contentionHints.withLock { $0.note(call, hasCompeted: hasCompeted, at: site, now: call.times.resumed) }
+        driver.state.contentionHints.withLock {
+          $0.note(call, hasCompeted: hasCompeted, at: site, now: call.times.resumed)
+        }
       }
       return nil
     case .verdict(.conflict(_, let time)): rehearsalTime = time
@@ -166,7 +168,8 @@ final class ClosureWrite {
     }
     if let departure {
       pump.awaitCommit(
-        of: departure, verdicts: [.applied([])], diskMillisecondsMax: call.options.runsOnce ? WriteWait.millisecondsMax : .max)
+        of: departure, verdicts: [.applied([])],
+        diskMillisecondsMax: call.options.runsOnce ? WriteWait.millisecondsMax : .max)
     }
     return request
   }

@@ -103,7 +103,9 @@ struct KeyWrite {
       }
       if change == nil { return .send(CommitEntry(.ids([IDRequest(counter: counter, count: idStep)]))) }
     case .value(let key):
-      guard call.contendedKey != nil || driver.withQueue({ $0.openKeyQueue(key, for: call) }) else { return .joinKeyQueue(key) }
+      guard call.contendedKey != nil || driver.withQueue({ $0.openKeyQueue(key, for: call) }) else {
+        return .joinKeyQueue(key)
+      }
       var old: Bytes?
       if closure == nil, case .some(let pending) = call.pendingValue {
         old = pending

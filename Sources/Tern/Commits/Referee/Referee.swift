@@ -101,7 +101,7 @@ final class Referee {
       // An entry with the same claim name as the previous entry builds on that entry. If the previous entry had a
       // conflict or has to wait, this entry gets the same verdict without being checked. Its conditions could hold by
       // chance, and applying it would use up the reservation that the previous entry needs.
-      if let last: Verdict = verdicts.last, last.isObstacle, batch.entries[index - 1].claim.name == entry.claim.name {
+      if let last: Verdict = verdicts.last, last.isBlocked, batch.entries[index - 1].claim.name == entry.claim.name {
         if entry.footprint.rehearsal != nil { reservations.widen(name, for: entry) }
         verdicts.append(last)
         continue

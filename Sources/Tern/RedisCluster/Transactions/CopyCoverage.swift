@@ -125,7 +125,9 @@ final class CopyCoverage {
     for (position, rival) in writes.takeUncounted(of: placement.schema) {
       switch rival {
       case .id(let key):
-        if overwritten.contains(key), copies.states[SlotCommit.KeyOrField(key.array)] == nil { names[position] = key.array }
+        if overwritten.contains(key), copies.states[SlotCommit.KeyOrField(key.array)] == nil {
+          names[position] = key.array
+        }
       case .value(let range): if copies.ranges[range] == nil { names[position] = range.name }
       }
     }

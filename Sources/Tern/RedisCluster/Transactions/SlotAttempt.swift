@@ -87,7 +87,9 @@ struct SlotAttempt {
   }
 
   /// Adds to a question, unless that needs another slot.
-  mutating func alsoAsk(for others: [(item: SlotCommit.KeyOrField, stored: SlotCommit.KeyOrField)], _ ranges: [RangeRead]) {
+  mutating func alsoAsk(
+    for others: [(item: SlotCommit.KeyOrField, stored: SlotCommit.KeyOrField)], _ ranges: [RangeRead]
+  ) {
     guard let first: [UInt8] = others.first?.stored.key ?? ranges.first?.indexKey else { return }
     let slot: Int = slot ?? HashSlot.of(first)
     func isNear(_ key: [UInt8]) -> Bool { !commit.isForRedisCluster || HashSlot.of(key) == slot }
