@@ -51,7 +51,8 @@ import Testing
     7,"Ada ""A""",,"",2026-03-01 13:00:00.25+01,1.500,\x01ff,"{a,""b \""c"",NULL,""NULL""}","{""room"": ""1""}",f
     """#,
     #"""
-    {"id":7,"full_name":"Ada \\"A\\"","boss_id":null,"note":"","hired_at":"2026-03-01T12:00:00.25","pay":1.500,"photo":"\\\\x01ff",\#
+    {"id":7,"full_name":"Ada \\"A\\"","boss_id":null,"note":"","hired_at":"2026-03-01T12:00:00.25",\#
+    "pay":1.500,"photo":"\\\\x01ff",\#
     "tags":["a","b \\"c",null,"NULL"],"desk":{"room": "1"},"is_active":false}
     """#,
   ])

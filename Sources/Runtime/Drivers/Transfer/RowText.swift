@@ -67,8 +67,8 @@ package enum RowText {
   package static func moment(_ time: CivilTime, fraction: String) -> String {
     let second: Int64 = time.millisecondOfDay / 1000
     let clock: String = "\(padded(second / 3600, 2)):\(padded(second / 60 % 60, 2)):\(padded(second % 60, 2))"
-    return
-      "\(padded(time.year, 4))-\(padded(time.month, 2))-\(padded(time.day, 2))T\(clock)\(fraction.isEmpty ? "" : ".")\(fraction)Z"
+    let day: String = "\(padded(time.year, 4))-\(padded(time.month, 2))-\(padded(time.day, 2))"
+    return "\(day)T\(clock)\(fraction.isEmpty ? "" : ".")\(fraction)Z"
   }
 
   private static func padded(_ number: Int64, _ width: Int) -> String {
