@@ -1,5 +1,6 @@
 # shellcheck shell=bash
-# Sourced by the scripts that run tests: the test build, which they all share. Sources/README.md compares it with the plain builds.
+# Sourced by the scripts that run tests: the test build, which they all share.
+# Tests/README.md compares it with the plain builds.
 # shellcheck source=Samples/setup.sh
 . "$(dirname "${BASH_SOURCE[0]}")/../../Samples/setup.sh"
 

@@ -2,6 +2,20 @@ internal import TernDrivers
 package import TernEngine
 internal import TernNode
 
+// The path of a read-only command that the program calls on a follower, such as `store.scan(…)`:
+//
+// 1. `CommandRead` decides whether a local snapshot can answer the command. That requires a command to which all
+//    members give the same reply. SCAN is not such a command, so it must run on the leader.
+// 2. `Forwarding` encodes the commands for the leader, and they become a `ProgramCall`. A local read that must first
+//    wait for the leader's position uses a `ProgramCall`, too.
+// 3. The follower's relay gives the call a session (`RelayFollower+Program.swift`). From there on, the call takes the
+//    same steps as the command of a Redis client, which `RelayFollower.swift` describes.
+// 4. If an attempt fails, `LeaderAttempts` decides whether to try again.
+//
+// A primary that has no relay, such as a Redis server, is reached over a separate connection instead
+// (`LeaderLink.swift`). Simulated instances use the same `CommandRead`, `Forwarding` and `LeaderAttempts` as real
+// instances, so the simulator tests these decisions.
+
 /// Writes go through the commit queue. Reads that no snapshot serves find the leader here, and are simply repeated.
 extension Leader {
   /// Where a follower sends its calls.

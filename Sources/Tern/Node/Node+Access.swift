@@ -3,6 +3,16 @@ internal import TernDrivers
 internal import TernEngine
 internal import TernNode
 
+// The path of a synchronous transaction, `node.write { db in … }`:
+//
+// 1. `enterWriting` takes the node's lock on the caller's thread (this file, through `NodeHost+Program.swift`).
+// 2. The closure calls methods of `Writer`, which change the database directly.
+// 3. Before each change, `HostTransaction` makes sure that the change can be undone. It copies a short value to a
+//    `KeyJournal`. For any other change it opens a *savepoint*, which preserves the state of the whole keyspace.
+// 4. If the closure throws, the journal and the savepoint restore the old state. Otherwise the changes are appended to
+//    the log as commands, between MULTI and EXEC.
+// 5. Replicas, the append-only file and change feeds read the changes from the log, as they do after any command.
+
 /// All access to the data goes through here: past the checks, and under the lock.
 extension Node {
   /// Throws if the caller would wait for itself, or if the node has no data yet.
@@ -140,7 +150,7 @@ extension Node {
     return value
   }
 
-  /// Takes the lock, which `endOnce` gives back; not if it throws.
+  /// Takes the lock, which `endRead` or `endWrite` releases. If this method throws, the lock is not held.
   @usableFromInline
   func beginOnce(writes: Bool, isTimed: Bool, needsMemory: Bool = false) throws(TernError) -> DirectAccess {
     if let database = host.beginOperation(writes: writes, isTimed: isTimed) { return DirectAccess(database) }

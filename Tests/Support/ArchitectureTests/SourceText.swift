@@ -16,7 +16,7 @@ struct SourceText {
 
   let path: String
   let lines: [Line]
-  /// The folder whose rules apply: `Engine` for `Sources/Store/Engine/Commands/Strings.swift`.
+  /// The folder whose rules apply: `Engine` for `Sources/Store/Engine/Log/Log.swift`.
   let folder: String
 
   init(path: String, text: String) {

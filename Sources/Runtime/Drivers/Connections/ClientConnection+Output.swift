@@ -28,7 +28,7 @@ extension ClientConnection {
     loop.noteTraffic(host.core.engine, reads: 0, writes: bytes > 0 ? 1 : 0, bytes: bytes)
     let answered: Int64 = host.core.answeredOffset
     host.lock.unlock()
-    // The connection was woken without output because the client is quiet: see `Engine.shrinkBuffers`.
+    // The connection was woken without output because the client is quiet: see `ClientMemory.shrinkBuffers`.
     if taken.count == 0 { taken.removeAll(keeping: Session.quietReplyBytesMax) }
     return answered
   }

@@ -1,6 +1,20 @@
 internal import TernEngine
 internal import TernNode
 
+// The path of a Redis client's command, such as `SET k v`, on a single node or a leader:
+//
+// 1. An event loop reads all of its ready sockets, and takes the node's lock once for all that input (this file).
+// 2. The engine parses up to 64 commands at a time, and prefetches their keys into the processor's cache
+//    (`Engine+Rounds.swift`).
+// 3. The engine checks that each command may run (`Engine+Dispatch.swift`), and calls the command's handler. The
+//    handler of SET is in `StringCommands+Set.swift`.
+// 4. The database stores the value (`Database+Strings.swift`). It also appends the write's *effect* to the log
+//    (`Log.swift`). An effect is a command that makes the same change on any node.
+// 5. If the node's durability requires it, `Holding` keeps the reply back until a quorum or the disk has the write. The
+//    connection then sends the reply (`ClientConnection+Output.swift`).
+//
+// `RelayFollower.swift` describes what a follower does with the same command.
+
 /// Collects what the connections of a loop receive in one pass, and executes it together.
 ///
 /// Executing each read by itself would take the lock, read the clock and start with cold caches every time. So all

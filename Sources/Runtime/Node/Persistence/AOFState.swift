@@ -4,7 +4,7 @@ internal import TernQuorum
 /// The node's view of its append-only files. A thread of the driver writes them and reports its progress.
 ///
 ///     off ── opened ──────────────────────────▶ on
-///      ├─── rewriteBegan ─▶ starting ─ rewritten ─▶ on
+///      ├── beginNewFiles ─▶ starting ─ rewritten ─▶ on
 ///      ◀──────────────── stopped ─────────────────┘
 package struct AOFState {
   package enum Phase: Hashable, Sendable {

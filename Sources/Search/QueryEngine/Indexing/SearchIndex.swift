@@ -4,6 +4,17 @@ package import TernIndex
 internal import TernQueryLanguage
 internal import TernVectors
 
+// How a document that is written with `JSON.SET` is indexed, and then found by `FT.SEARCH`:
+//
+// 1. `DerivedData` passes the changed key to each `SearchIndex` that covers the key's prefix. The index reads the
+//    values of its fields from the document (this file).
+// 2. `IndexWriter` compares these values with what the index has stored for the document, and changes only the entries
+//    that differ.
+// 3. For a search, `MatcherBuilder` looks up the query's fields and terms in the index. The most selective part of the
+//    query finds candidates, and the other parts test those candidates.
+// 4. A search begins under the node's lock. If it takes long and its client can wait, `QueryRequest` starts it again on
+//    a snapshot, and a thread of `SnapshotReaders` runs it.
+
 /// One index of an engine. It never changes: FT.ALTER and aliases give its value to a new one.
 ///
 /// `follow` looks at a key, and makes the index agree with it, however it has changed. The build does the same for all

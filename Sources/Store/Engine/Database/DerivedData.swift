@@ -1,3 +1,22 @@
+// How indexes and live queries learn that a record has changed, whichever command has changed it:
+//
+// 1. `Database` signals the change. `DerivedData` passes the key to each `KeyFollower` that has asked for the key's
+//    prefix (this file). The follower of a collection is its `IndexSet`.
+// 2. The `IndexSet` has the collection's `RecordSchema` decode the new value. It compares the resulting index entries
+//    with the record's previous entries (`Postings`), and updates its trees. The trees consist of heap blocks, so
+//    savepoints and snapshots include them. A write from Swift was already decoded before it was sent, and
+//    `RecentRecords` keeps that result to save a second decoding.
+// 3. If a Redis client's command has stored a value that cannot be decoded, `RecordChecks` undoes the command. The
+//    further checks of the directive `tern-record-rules`, and the doctor's audit of the records, are in
+//    `Tern/Collections/Rules`.
+// 4. `ChangeRecorder` notes the key, and its old and new index entries. After the transaction, `FootprintListeners`
+//    wakes each observer whose *footprint* contains one of them. A footprint is the set of keys and index ranges that
+//    the observer's closure has read.
+// 5. The `Observer` runs its closure again on the consumer's task. It delivers the result once the data that the
+//    closure has read are committed.
+//
+// `SearchIndex.swift` describes how the indexes of the search module follow a change.
+
 /// Keeps a value on the heap that is derived from the keys of database 0 with some prefixes, such as an index. It is
 /// neither logged nor saved: each node derives its own. Rollbacks and snapshots include it, as it consists of heap
 /// blocks below one root.

@@ -188,7 +188,7 @@ package final class Session {
     get { hot.pointee.neededBytes }
     set { hot.pointee.neededBytes = newValue }
   }
-  /// The session is already in `Engine.touched`.
+  /// The session is already in `SessionTable.touched`.
   @inline(__always) var isOnFlushList: Bool {
     get { hot.pointee.isOnFlushList }
     set { hot.pointee.isOnFlushList = newValue }

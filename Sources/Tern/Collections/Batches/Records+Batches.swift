@@ -1,3 +1,11 @@
+// The path of a large change, such as `tickets.updateInBatches(migration:)`. These steps repeat until no matching
+// records are left.
+//
+// 1. `MatchSource` reads the ids of the next matching records.
+// 2. `BatchRun` changes a batch of these records in one transaction. For a named migration, the same transaction checks
+//    that the stored progress (`BatchMark`) is unchanged, and advances it.
+// 3. `BatchPace` decides after how much time a batch must end, and how long to pause before the next batch.
+
 extension RecordSelecting {
   /// Changes the matching records in short transactions, so that other calls can run in between. See
   /// <doc:Transactions#Large-changes>.

@@ -3,6 +3,19 @@ internal import TernEngine
 internal import TernIndex
 internal import TernSharding
 
+// The path of a query on a node:
+//
+// 1. Each subquery runs first, and its values replace it in the condition (`SubquerySource.swift`).
+// 2. The `Planner` lists the *plans*, which are the ways in which the indexes can find the matching records.
+// 3. `IndexQuery` counts the index entries of each plan, and reads candidates from the cheapest plan. For a page,
+//    `PageRace` chooses among the plans while it reads. Groups and sums use `IndexQuery+Values.swift`.
+// 4. `FilterCheck` tests each candidate against the conditions that the plan has not covered. It uses the field values
+//    that `Candidate` finds in the indexes.
+// 5. `SearchRun` decodes the remaining records: the results, and any candidates that the indexes could not decide.
+//
+// If one range of an index contains exactly the result, in the right order, a page by cursor skips steps 3 and 4
+// (`pageInPlace`). `ClusterRecordStore.swift` describes queries on a Redis Cluster.
+
 /// A query as the planner needs it, with its cursors. A `SearchRun` answers it on the indexes of one moment.
 ///
 /// A budget is the number of records that a method may read under the lock. It returns nil if that is not enough, and

@@ -3,6 +3,17 @@ internal import TernIndex
 internal import TernNode
 internal import TernQuorum
 
+// How a record of a `Reversible` type is written. Such a record keeps its old stored form until the program declares
+// the new version *final*, so that a deploy can be rolled back.
+//
+// 1. The write reads the collection's final version from a key (this file). The write depends on that key, so it
+//    conflicts with a concurrent change of the final version.
+// 2. If the type's version is not final yet, the record is converted back to the old form
+//    (`RecordVersions+Encoding.swift`). The conversion checks that no data are lost (`Reversible.swift`).
+//
+// Members tell each other which versions they can read, in a `CollectionStatus`. From these statuses, `RecordReport`
+// decides whether a version may become final.
+
 /// The versions in which a record type can be stored.
 ///
 /// The *final* version chooses among them. It is an ordinary key, so replicas, backups and mirrors get it in order with

@@ -2,6 +2,20 @@ internal import TernDrivers
 internal import TernEngine
 internal import TernNode
 
+// The path of a *custom command*, which is a command that the program defines as a Swift type. An example of a call is
+// `store.run(Release(…))`.
+//
+// 1. When the program registers the type, `CommandHost.swift` describes it as a `CustomCommandSpec`, which the engine
+//    adds to its command table.
+// 2. If this node leads, a call runs the Swift value directly (this file). Otherwise `ArgumentEncoder` turns the
+//    value's properties into arguments, and the call goes to the leader like any other command.
+// 3. On the leader, the engine begins a transaction that it can undo, as it does for a script, and calls the program's
+//    code (`Engine+CustomCommands.swift`).
+// 4. If the call has a `once:` id, the same transaction stores the result in a `OnceRecord`. A repeated call returns
+//    the stored result instead of running again.
+//
+// A *procedure* is a custom command that is made from a closure. Its path begins in `ProcedureDefinition.swift`.
+
 extension KeyspaceLeading {
   /// Runs a custom command at most once for `id`, and remembers its result for one hour. If the reply is lost, the call
   /// is repeated until a reply arrives, and a repeated call gets the result of the first call. See

@@ -15,7 +15,16 @@ internal import TernNode
 // 4. The leader answers after the commit. If the answer is lost, the queue asks the next leader for the receipt.
 // 5. Once this instance's data have reached the leader's position, the call returns, or makes another attempt after a
 //    conflict. Calls that compete for a key take its `ContendedKeyQueue` one after another, and build on each other's
-//    values (`PendingWrites`).
+//    values (`PendingWrites`). `CommitQueue+Reservations.swift` releases the reservations of calls that are late or
+//    have ended.
+//
+// Before step 1, a program's call passes through `TernKeyspace`, which adds the call site and the options, and then
+// through a `Leader` or a `RecordCollection`. `Backend` chooses between the commit queue and a Redis Cluster.
+// Collections use a `RecordStore` for the chosen destination, and the services use a `ServiceStore`.
+//
+// Three folders of `Tern/Commits` support these steps. `IDs` has the code that chooses new ids and checks them.
+// `Evidence` removes old receipts, and decides what a missing receipt proves. `Older` has the forms of a write that
+// earlier releases use.
 
 /// The operations that an awaited write needs from the instance on which it starts. The leader handles of real nodes
 /// and of simulated instances conform.

@@ -2,6 +2,14 @@ internal import TernDrivers
 internal import TernEngine
 internal import TernIndex
 
+// How Tern reports a call that would fail after a mirror's switch. A mirror copies a node's data to another server or a
+// Redis Cluster, and the *switch* sends the program's calls there. A call or declaration that works on a node, but
+// would fail after the switch, is an *obstacle*.
+//
+// 1. The instance that runs the call notes the obstacle, once for each call site (this file).
+// 2. `MirrorObstacles` puts the instance's notes into the status that it sends to the other members.
+// 3. `ObstacleReport` combines the notes of all instances.
+
 /// What fails after a switch, and the words for it. Except for declarations, callers ask `isOn` first.
 extension ObstacleNotes {
   private static var ownData: String { "uses this instance's own data" }

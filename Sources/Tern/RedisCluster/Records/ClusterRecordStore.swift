@@ -2,6 +2,18 @@ internal import TernEngine
 internal import TernIndex
 internal import TernSharding
 
+// How records are written and found on a Redis Cluster. A collection is spread over 120 of the cluster's hash slots,
+// its *buckets*. Each bucket holds some of the records, together with their index entries. A *claim* is a key that
+// reserves a unique value across all buckets.
+//
+// 1. For a write, `RecordPlacement` finds the record's bucket, and derives the record's index entries and claims.
+// 2. `RecordCommit` takes the claims. A Lua script, `BucketScript`, then writes the record and its index entries
+//    atomically.
+// 3. For a query, `ClusterSearch` makes a plan as a node would, runs the plan on each bucket, and merges the results.
+//
+// A mirror, which copies a node's data to the Redis Cluster, writes the same keys (`TargetKeys`). Before the clients
+// are switched to the Redis Cluster, the mirror's `Audit` compares those keys with the node's data.
+
 /// The records of a collection on a Redis Cluster. Every read asks the primaries, whatever its consistency is.
 struct ClusterRecordStore<Value: Record>: RecordStore, Sendable {
   private typealias Key = RecordSchema<Value>.Key

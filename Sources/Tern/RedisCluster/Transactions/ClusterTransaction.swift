@@ -2,6 +2,20 @@ internal import TernEngine
 internal import TernIndex
 internal import TernSharding
 
+// The path of a transaction closure on a Redis Cluster. The servers cannot run Swift, so the closure runs in this
+// process, usually several times. Each execution is a *run*.
+//
+// 1. `ClosureRunner` runs the closure on a private engine. That engine holds `SlotCopies`, which are copies of the data
+//    that have been fetched from one hash slot so far.
+// 2. `CopyCoverage` ends the run at the first key or index range that has no copy. `CopiedQuery.swift` finds the ranges
+//    that a query needs.
+// 3. `ClusterTransaction` fetches everything that the run has used, and runs the closure again (this file). `ReadAhead`
+//    lets a closure with many reads finish in fewer runs. `RangeWindows` and `NewNames` let a closure finish although
+//    it asks for different ranges or keys in each run. `AssumedWrites` lists the ids and unique values that the run has
+//    written without checking that they are free, so that they can be checked together.
+// 4. After a complete run, a script on the server compares the copies with the slot's current data, and applies the
+//    writes if nothing has changed (`BucketScript+Committing.swift`).
+
 /// The attempts at one closure on a Redis Cluster.
 ///
 /// The closure runs in this process, on copies of its keys from one moment. When it needs another key or a query's
