@@ -108,8 +108,8 @@ final class Transfers {
       try work.run({ try Descriptor.read(file, atMost: Self.chunkBytes) }, reopen: isFile ? { reopen() } : nil)
     } catch {
       guard work.committedRows > 0 else { throw error }
-      throw Malformed(
-        "\(error)\nThe import has stopped after \(Self.text(work.committedRows)). Run the command again to continue.")
+      let advice: String = "\(error)".contains("--restart") ? "" : " Run the command again to continue."
+      throw Malformed("\(error)\nThe import has stopped after \(Self.text(work.committedRows)).\(advice)")
     }
     guard work.committedRows > 0 else { return say("Warning: the file has no rows, so nothing was imported.") }
     for column in work.absentColumns { say("Warning: no row had the column '\(column)' of --rename or --ignore.") }

@@ -39,7 +39,8 @@ import Testing
     #expect(try office.load("id,badge\n2,\(Self.badge)", options: options).contains("but matches 'clerk:1'"))
     #expect(try office.load("id,badge,full_name\n2,\(UUID()),x", options: options).contains("clerk:2"))
     #expect(try office.load("full_name\nx", options: options).contains("the row lacks badge"))
-    #expect(try office.load("note\nfirst", options: "--existing update --match note").contains("no unique index"))
+    #expect(
+      try office.load("note\nfirst", options: "--existing update --match note").contains("unique index of its own"))
   }
 
   @Test(
@@ -48,6 +49,8 @@ import Testing
       ("full_name;pay\na;12,5\nb;3\nSumme;15,5", "--decimal comma", "a row of totals"),
       ("\"full_name\",\"pay\"\n\"a\",1\n\"b\",2\n\"Total\",3", "", "a row of totals"),
       ("full_name\tnote\na\t\\N\nb\tC:\\Users\\new", "", "line 3: its quotes or backslashes are ambiguous"),
+      ("full_name,pay\na,1.234 €", "", "is ambiguous"),
+      (#"[{"fullName":"C:\\\\new"}]"#, "", "the doubled backslashes are ambiguous"),
       ("id,full_name\n5,a\n6,b\nid,full_name,note\n7,c,x", "", "line 4: column 3 has a value"),
     ])
   func `a file with two meanings is refused`(file: String, options: String, error: String) throws {
@@ -60,6 +63,35 @@ import Testing
     #expect(try office.load(file) == "ok")
     #expect(office.warnings.count == 1)
     #expect(office.warnings.first?.contains(warning) == true)
+  }
+
+  @Test(
+    arguments: [
+      ("hired_at", "01/02/2026", "--dates mdy", "13/02/2026", "--dates dmy"), ("pay", "1.234", "", "\"12,5\"", ""),
+      ("hired_at", "2026-01-02 10:00", "", "2026-01-02", "--zone +01:00"), ("note", "a", "", "a", "--ignore note"),
+    ])
+  func `an import does not continue if its stored rows would now be read differently`(
+    column: String, cell: String, options: String, lastCell: String, laterOptions: String
+  ) throws {
+    let rows = "full_name,\(column)\n" + String(repeating: "n,\(cell)\n", count: 600)
+    #expect(try office.load(rows + "z", options: options).hasPrefix("line 602"))
+    #expect(try office.load(rows + "z,\(lastCell)", options: laterOptions).contains("now read differently"))
+  }
+
+  @Test func `an import continues with an option that only a later row needs`() throws {
+    let file = "full_name,hired_at\n" + String(repeating: "n,2026-01-02\n", count: 600) + "z,01/02/2026"
+    #expect(try office.load(file).hasPrefix("line 602"))
+    #expect(try office.load(file, options: "--dates dmy") == "ok")
+    #expect(try office.clerks.count() == 603)
+  }
+
+  @Test func `a corrected first row does not silently add the stored rows again`() throws {
+    let rows = String(repeating: "n,a\n", count: 600)
+    #expect(try office.load("full_name,note\nfirst,a\n\(rows)z").hasPrefix("line 603"))
+    let corrected = "full_name,note\nFirst,a\n\(rows)z,a"
+    #expect(try office.load(corrected).contains("new ids from 3 on"))
+    #expect(try office.load(corrected, options: "--restart") == "ok")
+    #expect(office.warnings.first?.contains("--restart does not remove them") == true)
   }
 
   @Test func `a row of an older version cannot update a record`() throws {

@@ -13,8 +13,10 @@ package struct CollectionImport {
 
     var words: [String] { [String(rows), String(hash)] }
 
-    mutating func advance(over row: [UInt8]) {
+    /// - Parameter meaning: see `RowMeaning`
+    mutating func advance(over row: [UInt8], meaning: String) {
       rows += 1
+      if !meaning.isEmpty { hash ^= Array(meaning.utf8).withUnsafeBytes(XXH3.hash) }
       hash = hash &* 0x9E37_79B9_7F4A_7C15 &+ row.withUnsafeBytes(XXH3.hash)
     }
   }
@@ -47,6 +49,9 @@ package struct CollectionImport {
   private var repeatedRows: Int = 0
   /// nil for a table, which decides its notations itself.
   private var jsonNotations: JSONNotations?
+  private var rowMeaning: RowMeaning?
+  /// The lowest id that an abandoned run has generated, if `--restart` has begun this run.
+  private var abandonedFirstID: Int64?
   private var fileWarnings: ImportWarnings = ImportWarnings()
   private var repetitionWarnings: ImportWarnings = ImportWarnings()
   /// The rows that earlier runs have committed.
@@ -74,7 +79,11 @@ package struct CollectionImport {
 
   /// Each names the lines of values that were dropped, emptied or rounded.
   package var warnings: [String] {
-    fileWarnings.messages + repetitionWarnings.messages + (mark["warnings"]?.elements ?? []).compactMap(\.text)
+    let abandoned: String? = abandonedFirstID.map {
+      "the unfinished import had added records with new ids from \($0) on, and --restart does not remove them"
+    }
+    let stored: [String] = (mark["warnings"]?.elements ?? []).compactMap(\.text)
+    return [abandoned].compactMap { $0 } + fileWarnings.messages + repetitionWarnings.messages + stored
   }
 
   /// - Parameter reopen: gives another reader of the same file; nil for a pipe
@@ -84,6 +93,7 @@ package struct CollectionImport {
     let table: CSVTable? = (file as? TableRows)?.table
     headerLine = table?.headerLine ?? 1
     try checkRenames(against: table)
+    rowMeaning = RowMeaning(options: options, fields: fields)
     if table == nil {
       jsonNotations = JSONNotations(
         of: fields, renames: options.renames, namesDecimalMark: options.namesDecimalMark,
@@ -128,24 +138,35 @@ package struct CollectionImport {
       "the header in line \(table.headerLine) has no column '\(absent)', only \(table.columns.joined(separator: ", "))")
   }
 
-  private mutating func pass(_ row: [UInt8]) {
-    position.advance(over: row)
+  private mutating func pass(_ row: [UInt8], of file: any ImportRows) {
+    let meaning: String? = rowMeaning?.text(for: row) { (file as? TableRows)?.notation(ofColumn: $0) }
+    position.advance(over: row, meaning: meaning ?? "")
     guard !absentColumns.isEmpty else { return }
     let present: [String] = RowText.members(of: row).map(\.name)
     absentColumns.removeAll(where: present.contains)
   }
 
   private mutating func resume(_ file: any ImportRows, at row: inout [UInt8]?) throws {
-    mark = try ask(options.restarts ? "RESET" : "STATUS")
+    mark = try ask("STATUS")
+    if options.restarts {
+      abandonedFirstID = mark["first-id"]?.integerValue ?? mark["other-first-id"]?.integerValue
+      mark = try ask("RESET")
+    } else if committedRows == 0, let id: Int64 = mark["other-first-id"]?.integerValue {
+      throw Malformed(
+        "an unfinished import with another first row has added records with new ids from \(id) on. If this file "
+          + "corrects that one, delete those records. Then add --restart")
+    }
     resumedRows = committedRows
     while position.rows < resumedRows, let done: [UInt8] = row {
       try jsonNotations?.examine(done, line: file.line)
-      pass(done)
+      pass(done, of: file)
       row = try file.next()
     }
     guard !isAtMark || number("gone") > 0 else { return }
     let cause: String =
-      isAtMark ? "its last record has been deleted since" : "this file does not begin with the same rows"
+      isAtMark
+      ? "its last record has been deleted since"
+      : "this file does not begin with the same rows, or they are now read differently"
     mark = .null
     throw Malformed(
       "an unfinished import has stored \(resumedRows) rows, but \(cause): add --restart, and perhaps --existing replace"
@@ -163,7 +184,7 @@ package struct CollectionImport {
       rows.append(Array(String(file.line).utf8))
       rows.append(try sendable(next, line: file.line))
       bytes += next.count
-      pass(next)
+      pass(next, of: file)
       row = try file.next()
     }
     let renames: [String] = options.renames.flatMap { ["RENAME", $0.column, $0.field] }

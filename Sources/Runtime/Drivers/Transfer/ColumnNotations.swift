@@ -63,6 +63,9 @@ struct ColumnNotations {
     }
   }
 
+  /// The notation that a column's cells have shown so far, as a word of `rules`.
+  func notation(ofColumn name: String) -> String? { columns.first { $0.name == name }?.shown?.notation.rawValue }
+
   func hasDecimalComma(inColumn position: Int) -> Bool {
     isCommaNamed || columns.contains { $0.position == position && $0.shown?.notation == .comma }
   }
@@ -92,7 +95,8 @@ struct ColumnNotations {
       throw Malformed("\(subject), but \(shown.notation.description) in line \(shown.line): use one notation")
     }
     if notation == .comma, let assumedLine {
-      let remedy: String = "add --decimal comma --restart --existing replace"
+      let remedy: String =
+        "add --decimal comma --restart --existing replace, and delete the imported rows that had no id"
       throw Malformed("\(subject), but line \(assumedLine) was read with a decimal point: \(remedy)")
     }
     columns[index].shown = (notation, line)

@@ -48,7 +48,7 @@ enum ImportFile {
     // A type without fields may be stored as an array.
     if isArray, !fields.isEmpty, options.format != .csv {
       guard options.format != .copy else { throw Malformed("--format copy cannot read an array: print it by psql -At") }
-      return JSONArray(scanner: scanner)
+      return JSONArray(scanner: scanner, format: options.format)
     }
     let isJSON: Bool = start.first == UInt8(ascii: "{") || isArray
     let hasObjects: Bool =

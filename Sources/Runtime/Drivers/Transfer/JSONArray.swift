@@ -8,7 +8,13 @@ final class JSONArray: ImportRows {
   private var scanner: RowScanner
   private var expectation: Expectation = .openingBracket
 
-  init(scanner: RowScanner) { self.scanner = scanner }
+  /// False once it is known that PostgreSQL's COPY has not written the file, and so has not doubled its backslashes.
+  private var mayBeEscapedByCopy: Bool
+
+  init(scanner: RowScanner, format: TransferOptions.Format?) {
+    self.scanner = scanner
+    mayBeEscapedByCopy = format == nil
+  }
 
   var offset: Int { scanner.offset }
 
@@ -22,7 +28,9 @@ final class JSONArray: ImportRows {
       case (.separator, ","): expectation = .object
       case (.firstObject, "{"), (.object, "{"):
         expectation = .separator
-        return try restOfObject()
+        let object: [UInt8] = try restOfObject()
+        try checkBackslashes(in: object)
+        return object
       case (.openingBracket, _): throw Malformed("line \(line): there is text after the end of the array")
       case (.separator, _): throw Malformed("line \(line): expected a comma or the end of the array")
       default: throw Malformed("line \(line): expected an object in the array, found '\(printable([byte]))'")
@@ -30,6 +38,16 @@ final class JSONArray: ImportRows {
     }
     guard expectation == .openingBracket else { throw Malformed("line \(line): the array is never closed") }
     return nil
+  }
+
+  private func checkBackslashes(in object: [UInt8]) throws(Malformed) {
+    guard mayBeEscapedByCopy, object.contains(.backslash) else { return }
+    // COPY writes the whole array on one line.
+    mayBeEscapedByCopy = line == 1 && JSONLines.format(shownBy: object) != .jsonl
+    guard mayBeEscapedByCopy else { return }
+    throw Malformed(
+      "line \(line): the doubled backslashes are ambiguous: if PostgreSQL's COPY wrote the array, print it by "
+        + "psql -At instead, or else add --format jsonl")
   }
 
   /// Joins the lines of the object whose opening brace was just read. The server validates it.

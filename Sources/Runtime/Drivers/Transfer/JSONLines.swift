@@ -64,7 +64,7 @@ final class JSONLines: ImportRows {
   }
 
   /// nil if the line makes sense both as it is, and with half of its backslashes.
-  private static func format(shownBy line: [UInt8]) -> TransferOptions.Format? {
+  static func format(shownBy line: [UInt8]) -> TransferOptions.Format? {
     var rest: ArraySlice<UInt8> = line[...]
     var quotes: Int = 0
     while let start: Int = rest.firstIndex(of: .backslash) {

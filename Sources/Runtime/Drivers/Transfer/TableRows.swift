@@ -72,12 +72,20 @@ final class TableRows: ImportRows {
 
   var offset: Int { scanner.offset }
 
-  var rules: [String] { ["CSV", String(Unicode.Scalar(table.delimiter))] + notations.rules }
+  var rules: [String] {
+    // The server expects a decimal point between commas, and COPY writes one whatever its delimiter is.
+    let delimiter: UInt8 = dialect == .copy ? .comma : table.delimiter
+    return ["CSV", String(Unicode.Scalar(delimiter))] + notations.rules
+  }
+
+  func notation(ofColumn name: String) -> String? { notations.notation(ofColumn: name) }
 
   func next() throws -> [UInt8]? {
     while var cells: [RowScanner.Cell] = try nextCells(in: &scanner) {
       line = scanner.line
-      if cells.allSatisfy({ $0.text.isEmpty || $0.isBlank && !$0.isQuoted }) { continue }
+      // COPY writes no empty rows, so a row of NULLs is a record.
+      let isRecordOfCopy: Bool = dialect == .copy && cells.count > 1
+      if !isRecordOfCopy, cells.allSatisfy({ $0.text.isEmpty || $0.isBlank && !$0.isQuoted }) { continue }
       if mayRepeatHeader(cells), try table.isHeader(cells, line: line) {
         warnings.add("the header was repeated, and is not a record", line: line)
         continue

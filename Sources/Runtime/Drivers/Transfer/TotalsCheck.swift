@@ -19,7 +19,8 @@ struct TotalsCheck {
 
   private static let labels: Set<String> = [
     "total", "totals", "subtotal", "sum", "summe", "zwischensumme", "gesamt", "gesamtsumme", "gesamtergebnis",
-    "ergebnis", "totale", "totaal", "somme", "suma", "summa", "итого", "合計", "合计",
+    "ergebnis", "totale", "totaal", "somme", "suma", "summa", "итого", "合計", "合计", "总计", "합계", "razem", "toplam",
+    "celkem", "yhteensä", "összesen", "ukupno", "totalt", "soma", "всего",
   ]
 
   private var numbers: [NumberColumn] = []

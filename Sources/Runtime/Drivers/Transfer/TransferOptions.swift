@@ -126,7 +126,18 @@ package struct TransferOptions {
     guard !field.isEmpty, !comparison.isEmpty else {
       throw Malformed("--where needs a condition such as 'state = open'")
     }
-    return [field, comparison, rest[comparison.endIndex...].drop(while: \.isWhitespace)].map(String.init)
+    var value: Substring = rest[comparison.endIndex...].drop(while: \.isWhitespace)
+    if value.count >= 2, value.first == "'", value.last == "'" {
+      value = value.dropFirst().dropLast()
+    } else if value.lowercased().contains(" and "), value.contains(where: isSign) {
+      throw Malformed("--where takes one condition: repeat it for several, or put the value in single quotes")
+    }
+    return [field, comparison, value].map(String.init)
+  }
+
+  /// The word after the last occurrence of a rule, such as `dmy` for `DATES`.
+  func value(ofRule rule: String) -> String? {
+    rules.lastIndex(of: rule).flatMap { rules.dropFirst($0 + 1).first }
   }
 
   /// The parser of directives would report an unknown name as an error in a configuration file, which the user has not

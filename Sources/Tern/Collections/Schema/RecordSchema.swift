@@ -103,7 +103,9 @@ final class RecordSchema<Value: Record>: NamedSchema {
       name, prefix: Array("\(name):".utf8), ids: Value.ID.recordIDFormat.format, fields: layoutFields, indexes: indexes,
       isEvictable: Value.isEvictable)
     labels = Self.labels(of: fields)
-    warnings = DeclaredNames<Value>.warnings(about: fields, labels: labels)
+    warnings =
+      declaredNames.problem.map { ["\(Value.self) has \($0), so its collection cannot be used."] }
+      ?? DeclaredNames<Value>.warnings(about: fields, labels: labels)
     computedTrees = indexes.indices.filter { indexes[$0].fields.contains { identities[$0].isDerived } }.map(
       DocumentLayout.tree)
     fingerprints = IndexFingerprints(of: "\(name) \(Value.ID.self) \(version)", fields: identities, indexes: indexes)

@@ -53,7 +53,9 @@ struct DateSpelling {
     if word == "infinity" || word == "-infinity" {
       return try RecordJSON.encode(word == "infinity" ? Date.distantFuture : .distantPast)
     }
-    if !bytes.dropFirst().contains(UInt8(ascii: "-")), let number = Double(word) { return try json(ofUnixTime: number) }
+    if !bytes.dropFirst().contains(UInt8(ascii: "-")), let number = Double(word) {
+      return try json(ofUnixTime: number, warn: warn)
+    }
     // Tern writes years before 0 and after 9999 like this.
     if word.hasSuffix("Z"), word.contains("T"), word.hasPrefix("-") || word.prefix(5).allSatisfy(\.isNumber) {
       return try RecordJSON.encode(word)
@@ -67,7 +69,7 @@ struct DateSpelling {
     return Array("\"\(RowText.moment(CivilTime(milliseconds: seconds * 1000), fraction: fraction))\"".utf8)
   }
 
-  private func json(ofUnixTime number: Double) throws -> [UInt8] {
+  private func json(ofUnixTime number: Double, warn: (String) -> Void) throws -> [UInt8] {
     guard form == .unix || form == .unixMilliseconds else {
       throw Malformed(
         "is ambiguous, since a number shows neither its unit nor its epoch. In a spreadsheet, format the column as "
@@ -75,6 +77,7 @@ struct DateSpelling {
     }
     let seconds: Double = form == .unix ? number : number / 1000
     guard seconds.magnitude < 1e11 else { throw Malformed("is thousands of years away: check its unit") }
+    if (1..<365 * 86_400).contains(seconds) { warn("a number was read as a time in 1970: check its unit") }
     return try RecordJSON.encode(
       Date(timeIntervalSinceReferenceDate: seconds - Date.timeIntervalBetween1970AndReferenceDate))
   }

@@ -58,7 +58,10 @@ struct ImportCommand {
       let mark: Mark = try command.perform(verb, in: db)
       var isGone: Bool = false
       if let key: Bytes = mark.lastKey { isGone = !db.exists(key) }
+      let otherFirstID: Int? = verb == "STATUS" ? try db.get(command.unfinishedKey, as: Int.self) : nil
       return .named([
+        "first-id": mark.firstNewID.map { .integer(Int64($0)) },
+        "other-first-id": otherFirstID.map { .integer(Int64($0)) },
         "rows": .integer(Int64(mark.rows)), "hash": .words(mark.hash), "skipped": .integer(Int64(mark.skipped)),
         "deferred": .integer(Int64(mark.deferred)), "gone": .integer(isGone ? 1 : 0),
         "changed": .integer(Int64(mark.changed ?? 0)), "keys": .array(command.keyHashes),
@@ -71,9 +74,13 @@ struct ImportCommand {
   /// A list with the line and the key of each row that has referred to a later one.
   private var deferredKey: Bytes { Bytes(markKey.array + ":references".utf8) }
 
+  /// The lowest new id of the collection's latest unfinished import. A file whose first row was corrected is another
+  /// import, and would otherwise add those rows a second time.
+  private var unfinishedKey: Bytes { Bytes("\(OnceRecord.prefix)import:\(schema.layout.name):unfinished") }
+
   private mutating func perform(_ verb: String, in db: borrowing Writer) throws -> Mark {
     let key: Bytes = markKey
-    if verb == "RESET" { for name in [key, deferredKey] { _ = db.delete(name) } }
+    if verb == "RESET" { for name in [key, deferredKey, unfinishedKey] { _ = db.delete(name) } }
     var mark: Mark =
       try db.get(key, as: Bytes.self)?.array.withUnsafeBytes { try RecordJSON.decode(Mark.self, from: $0) } ?? Mark()
     if verb == "RESET" || verb == "STATUS", position == call.count { return mark }
@@ -97,6 +104,7 @@ struct ImportCommand {
     try settleDeferredRows(&mark, in: db)
     mark.rows += count
     mark.hash = after
+    if let id: Int = batch.firstNewID, id != mark.firstNewID { try db.set(unfinishedKey, Bytes(String(id))) }
     mark.firstNewID = batch.firstNewID
     mark.warnings = batch.warnings
     mark.lastKey = batch.lastKey ?? mark.lastKey

@@ -32,7 +32,9 @@ struct NumberSpelling {
       throw Malformed("may have been rounded by a spreadsheet: write all of its digits")
     }
     let mark: Character? =
-      if let named: Character = self.mark { named } else { try decimalMark(in: text, isInteger: isInteger) }
+      if let named: Character = self.mark { named } else {
+        try decimalMark(in: text, mayBeGrouped: isInteger || amount.currency != nil)
+      }
     let whole: Substring = text.prefix { $0 != mark }
     let fraction: Substring = text[whole.endIndex...].dropFirst()
     guard let digits: Substring = Self.ungrouped(whole)?.drop(while: { $0 == "0" }),
@@ -55,10 +57,11 @@ struct NumberSpelling {
     return rest.dropFirst().allSatisfy(Self.isDigit)
   }
 
-  private func decimalMark(in text: Substring, isInteger: Bool) throws(Malformed) -> Character? {
+  /// - Parameter mayBeGrouped: whether `1.234` is doubtful even where a point is expected, as in an amount of money
+  private func decimalMark(in text: Substring, mayBeGrouped: Bool) throws(Malformed) -> Character? {
     guard let last: Character = text.last(where: { $0 == "." || $0 == "," }), text.count(where: { $0 == last }) == 1
     else { return nil }
-    guard Self.ungrouped(text) != nil, last == "," || isInteger || !expectsPoint else { return last }
+    guard Self.ungrouped(text) != nil, last == "," || mayBeGrouped || !expectsPoint else { return last }
     throw Malformed("is ambiguous, since '\(last)' may mark decimals or thousands: \(advice.decimalMark)")
   }
 

@@ -86,7 +86,11 @@ extension RecordSchema: ImportingSchema {
     }
     guard let column, let field, !field.field.isArray,
       column.property == "id" || uniqueFields.contains(where: { $0.isSame(as: field.field) })
-    else { throw Malformed("rows cannot be matched by '\(readable(name.utf8))', which has no unique index of its own") }
+    else {
+      throw Malformed(
+        "rows cannot be matched by '\(readable(name.utf8))', which is not a stored field with a unique index of its own"
+      )
+    }
     return (column.name, field)
   }
 
@@ -122,7 +126,14 @@ extension RecordSchema: ImportingSchema {
     let decoded: Value? = json.withUnsafeBytes { bytes in
       try? RecordJSON.decode(Value.self, from: bytes, hasUnknownFields: &hasUnknownFields)
     }
-    if decoded == nil, matched == nil { return try insertWithNewID(json, expiringIn: lifetime, &batch, in: db) }
+    if decoded == nil, matched == nil {
+      do { return try insertWithNewID(json, expiringIn: lifetime, &batch, in: db) } catch
+        where batch.existing == .update
+      {
+        if let error = error as? TernError, error.code != .notConvertible { throw error }
+        throw Malformed("the row matches no record, and cannot be added as a new one: \(RecordJSON.explain(error))")
+      }
+    }
     // If the row does not fit the type, the second decoding throws an error that explains why.
     let record: Value = try decoded ?? Self.record(in: json)
     let key: Key = try db.reader.key(record.id, self)
