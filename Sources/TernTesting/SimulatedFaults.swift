@@ -22,8 +22,8 @@ extension SimulatedCluster {
     /// log is replaced by another member's log. A member of a quorum repairs itself. Any other node that refuses to
     /// start gets an empty disk.
     public var rotShare = 0.0
-    /// The average time between episodes in which every other write and sync on one node's disk fails; `nil` for none.
-    /// An episode lasts from 50 ms to 2 s.
+    /// The average time between episodes in which each write and sync on one node's disk fails with a probability of
+    /// 0.5; `nil` for none. An episode lasts from 50 ms to 2 s.
     public var failingDiskPeriod: Duration?
     /// The average time between power failures that hit all nodes at once; `nil` for none. Only nodes with
     /// ``SimulatedCluster/Storage/always`` keep all their data through such a failure.

@@ -23,7 +23,8 @@ extension Node {
 
   /// The state of the cluster in plain words, as `tern-server --doctor` prints it.
   public struct Health: Hashable, Sendable {
-    /// How many more voters may fail before writes stop; nil if they have stopped, or if this instance cannot know.
+    /// How many more voters may fail before writes stop; nil if they have stopped, or if this instance cannot know. It
+    /// is 0 while the doctor reports a danger to the data, such as members whose data differ.
     public let tolerance: Int?
     /// Whether this instance has caught up, for a readiness probe. It is also ready while it waits for the other
     /// instances to start, unless it has started empty and knows of a cluster with data.

@@ -8,7 +8,8 @@ internal import Tern
 
 /// The queue for one type of job. Get it from ``Services/jobs(_:)``.
 ///
-/// Every enqueued job runs at least once, and on one worker at a time. The writes of a transaction that calls
+/// Every enqueued job runs at least once. A second worker only starts it after the first has been cancelled or has lost
+/// its lease, so two run it at once only if the first ignores that. The writes of a transaction that calls
 /// `db.complete` are applied exactly once. Use ``JobRetries/atMostOnce`` for jobs that must not be repeated.
 public struct JobQueue<Work: Job>: Sendable {
   let services: Services

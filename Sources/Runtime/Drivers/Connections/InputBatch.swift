@@ -24,7 +24,7 @@ internal import TernNode
 /// All state is the reactor's thread's, and touched for every read: no access to it overlaps another, which is not
 /// checked at run time.
 final class InputBatch: @unchecked Sendable {
-  /// Bounds a turn of the lock, together with `Engine.Input.timeSliceMilliseconds`.
+  /// Limits the input that is executed during one hold of the node's lock. The engine also limits the time.
   static let bytesMax = 64 << 10
   static let clientsMax = 128
   /// A longer read ends the pass: it is enough work for one hold of the lock, and its client should not wait for

@@ -22,7 +22,8 @@ extension NodeCore {
   private static let grantPrefix: [UInt8] = Array("*8\r\n$8\r\nREPLCONF\r\n$9\r\nTERN-HOLD".utf8)
 
   /// A number that keeps changing as long as a quorum answers the leader. Only its changes are meaningful. It is nil in
-  /// mixed company (rule 11), where the node behaves like Redis.
+  /// *mixed company*, which is a group with a real Redis server or sentinel, where the node behaves like Redis (rule 11
+  /// of QuorumRules.md).
   var quorumProgress: Int64? {
     guard !isMixed else { return nil }
     return leads ? reportedLeaseEnd : quorum?.following.progress

@@ -125,8 +125,10 @@ extension QuorumNode {
   /// warning, once for each address and for fewer than 64 addresses in all.
   func noteReplica(_ id: Int, replica: DownstreamMachine.Replica) {
     guard leadership.members[id] == nil else { return }
-    let isNewAddress: Bool = refusals.notedReplicas.insert(replica.shownAddress).inserted
-    guard isNewAddress, refusals.notedReplicas.count < 64 else { return }
+    // The limit bounds both the log and the set.
+    guard refusals.notedReplicas.count < 63, refusals.notedReplicas.insert(replica.shownAddress).inserted else {
+      return
+    }
     log(
       .warning,
       """

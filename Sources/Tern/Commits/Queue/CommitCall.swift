@@ -134,7 +134,8 @@ package final class CommitCall: @unchecked Sendable {
   /// The value that `contendedKey` will have once the earlier entries of the chain are applied. The outer optional is
   /// nil if no earlier entry changes the key, and the inner optional is nil if the key will be deleted.
   @exclusivity(unchecked) var pendingValue: Bytes??
-  /// Everything that the earlier entries of the chain will write. It is only set if the call runs a closure.
+  /// Everything that earlier calls on the same contended key will write, which this call builds on (see `chains`). It
+  /// is only set if the call runs a closure.
   @exclusivity(unchecked) var pendingWrites: PendingWrites?
   /// What the call's closure read in its last rehearsal (its trial run on a follower). It is only set for a closure
   /// that has been rehearsed, or that `ContentionHints` has sent to a key's queue before its first run.

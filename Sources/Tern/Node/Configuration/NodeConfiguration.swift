@@ -135,7 +135,8 @@ extension Node {
     public var backup: Backup?
     /// The backup from which a node that starts empty takes its data.
     public var restore: Restore?
-    /// The primary that this node follows; nil: this node is a primary.
+    /// The primary that this node follows. With nil, the node is a primary unless its configuration file says
+    /// `replicaof`.
     ///
     /// The node keeps the role that a failover or `REPLICAOF` gives it in its ``directory``. At later starts, that role
     /// overrides this setting, until you change the setting.
