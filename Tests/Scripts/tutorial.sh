@@ -33,7 +33,7 @@ done
 unset HTTP_HOST REDISCLI_AUTH
 export no_proxy=127.0.0.1
 
-page=$tern_root/Sources/Tern/Tern.docc/Tutorial.md
+page=$tern_root/Sources/Tern/Tern.docc/Guide/Tutorial.md
 
 # The paragraph before a file's block ends with its path, in backticks, and a colon.
 write_files() {

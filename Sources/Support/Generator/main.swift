@@ -17,29 +17,28 @@ let typed: String = "Commands/Typed/"
 /// Empty if the file is missing.
 func contents(_ path: String) -> String { (try? String(contentsOfFile: module + path, encoding: .utf8)) ?? "" }
 
-let pages: [String] = try FileManager.default.contentsOfDirectory(atPath: module + "Tern.docc").filter {
-  $0.hasSuffix(".md")
-}
-.map { String($0.dropLast(3)) }.sorted()
+/// The paths of the manual's pages within Tern.docc, such as `Guide/Tutorial.md`.
+let pages: [String] = try FileManager.default.subpathsOfDirectory(atPath: module + "Tern.docc")
+  .filter { $0.hasSuffix(".md") }.sorted()
 
-func article(_ name: String) -> (path: String, text: String) {
-  let path: String = "Tern.docc/\(name).md"
+func article(at page: String) -> (path: String, text: String) {
+  let path: String = "Tern.docc/" + page
   let text: String =
-    switch name {
+    switch LinkDefinitions.name(ofPageAt: page) {
     case "Directives": DirectiveDocument.text
     // The list of commands is the last section of a hand-written page.
     case "MovingFromRedis":
       contents(path).components(separatedBy: "\n" + CommandDocument.heading)[0] + "\n" + CommandDocument.text
     default: contents(path)
     }
-  return (path, LinkDefinitions.update(text, pages: pages))
+  return (path, LinkDefinitions.update(text, at: page, pages: pages))
 }
 
 let files: [(path: String, text: String)] =
   TypedCommandWriter.files.map { (typed + $0.name, $0.text) } + ModuleCommands.files + pages.map(article)
 
 var problems: [String] =
-  TypedCommandWriter.problems(article: contents("Tern.docc/TypedCommands.md")) + CommandDocument.problems
+  TypedCommandWriter.problems(article: contents("Tern.docc/Reference/TypedCommands.md")) + CommandDocument.problems
   + DirectiveDocument.problems
 for name in try FileManager.default.contentsOfDirectory(atPath: module + typed)
 where !files.contains(where: { $0.path == typed + name }) {

@@ -4,7 +4,7 @@ import functools
 import pathlib
 import re
 
-PAGE = pathlib.Path(__file__).resolve().parents[3] / "Sources/Tern/Tern.docc/Clients.md"
+PAGE = pathlib.Path(__file__).resolve().parents[3] / "Sources/Tern/Tern.docc/FromRedis/Clients.md"
 HEADING = "### Differences from one server"
 
 

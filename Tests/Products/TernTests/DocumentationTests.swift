@@ -24,7 +24,7 @@ import Testing
 
   /// The pages of other products. Their tests contain the lines, but not always one after the other, and their types
   /// are private.
-  private static let otherPages = ["Services.md", "Console.md"]
+  private static let otherPages = ["Services.md", "BackgroundWork.md", "WebServices.md", "Production.md", "Console.md"]
 
   private func servicesLines() throws -> Set<String> {
     let files =
@@ -60,9 +60,8 @@ import Testing
   @Test func `every article is listed on the first page, and there is nothing else there`() throws {
     let folder = Repository.root.appending(path: "Sources/Tern/Tern.docc")
     let page = try String(contentsOf: folder.appending(path: "Tern.md"), encoding: .utf8)
-    let articles = try FileManager.default.contentsOfDirectory(atPath: folder.path).filter {
-      $0.hasSuffix(".md") && $0 != "Tern.md"
-    }
+    let articles = Self.files("Sources/Tern/Tern.docc", ".md").map(\.lastPathComponent).filter { $0 != "Tern.md" }
+    #expect(Set(articles).count == articles.count, "DocC ignores the folders")
     for article in articles { #expect(page.contains("- [\(article.dropLast(3))]\n"), "\(article)") }
   }
 
@@ -71,14 +70,15 @@ import Testing
     var count = 0
     for path in Repository.files(in: "Sources/Tern/Tern.docc", ending: ".md") {
       let text = try Repository.text(path)
+      let folder = path.split(separator: "/").dropLast().joined(separator: "/")
       #expect(!text.contains("<doc:"), "\(path)")
       let prose = text.replacing(#/(?s)```.*?```/#, with: "").replacing(#/`[^`]*`/#, with: "code")
       for use in prose.matches(of: #/\[([A-Z][A-Za-z]+(?:#[^\]]*)?)\](?![\[(:])/#) {
         #expect(text.contains("\n[\(use.1)]: "), "\(path): \(use.0)")
       }
-      for link in text.matches(of: #/\n\[[^\]]*\]: (\w+\.md)(?:#(\S+))?/#) {
+      for link in text.matches(of: #/\n\[[^\]]*\]: ([\w.\/]+\.md)(?:#(\S+))?/#) {
         count += 1
-        let headings = try Repository.text("Sources/Tern/Tern.docc/" + link.1).split(separator: "\n").filter {
+        let headings = try Repository.text(folder + "/" + link.1).split(separator: "\n").filter {
           $0.hasPrefix("#")
         }
         let anchors = headings.map {
@@ -91,7 +91,7 @@ import Testing
   }
 
   @Test func `the environment's names are those of the article`() throws {
-    let page = try Repository.text("Sources/Tern/Tern.docc/Operating.md")
+    let page = try Repository.text("Sources/Tern/Tern.docc/Reference/Settings.md")
     for key in SettingKey.allCases { #expect(page.contains("| `\(key.rawValue)` |"), "\(key)") }
   }
 

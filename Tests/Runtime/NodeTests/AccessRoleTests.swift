@@ -8,7 +8,7 @@ import Testing
 /// Uses each of the rules for common roles in the article on users, and checks what it allows.
 struct AccessRoleTests {
   private static let lines: [String: String] = {
-    let article = Repository.root.appending(path: "Sources/Tern/Tern.docc/Access.md")
+    let article = Repository.root.appending(path: "Sources/Tern/Tern.docc/HowTo/Access.md")
     let rows = ((try? String(contentsOf: article, encoding: .utf8)) ?? "").split(separator: "\n").filter {
       $0.contains("| `user ")
     }

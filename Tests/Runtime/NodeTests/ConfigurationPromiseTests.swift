@@ -82,7 +82,7 @@ import Testing
   }
 
   @Test func `every directive without effect is in the article`() throws {
-    let article = Repository.root.appending(path: "Sources/Tern/Tern.docc/Operating.md")
+    let article = Repository.root.appending(path: "Sources/Tern/Tern.docc/Reference/Settings.md")
     let rows = try String(contentsOf: article, encoding: .utf8).split(separator: "\n").drop {
       !$0.hasPrefix("| directives | why |")
     }

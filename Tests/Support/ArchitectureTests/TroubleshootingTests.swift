@@ -12,7 +12,8 @@ import Testing
   }
 
   @Test func `every error code has a row on the page about troubleshooting`() throws {
-    let lines: [Substring] = try Repository.text("Sources/Tern/Tern.docc/Troubleshooting.md").split(separator: "\n")
+    let lines: [Substring] = try Repository.text("Sources/Tern/Tern.docc/Reference/Troubleshooting.md").split(
+      separator: "\n")
     let firstCells: [String] = lines.filter { $0.hasPrefix("| ") }.map {
       String($0.dropFirst().prefix(while: { $0 != "|" }))
     }

@@ -8,7 +8,7 @@ import Testing
 
   /// The blocks of Swift and Docker. The paragraph before each ends with the file's path, in backticks, and a colon.
   private func fileBlocks() throws -> [(path: String, text: String)] {
-    let parts: [String] = try Repository.text("Sources/Tern/Tern.docc/Tutorial.md").components(separatedBy: "```")
+    let parts: [String] = try Repository.text("Sources/Tern/Tern.docc/Guide/Tutorial.md").components(separatedBy: "```")
     var blocks: [(path: String, text: String)] = []
     for index in stride(from: 1, to: parts.count, by: 2) {
       let language: Substring = parts[index].prefix { $0 != "\n" }

@@ -6,7 +6,7 @@ struct MemberDifferences {
   private let names: Set<String>
 
   init() throws {
-    let page = Repository.root.appending(path: "Sources/Tern/Tern.docc/Clients.md")
+    let page = Repository.root.appending(path: "Sources/Tern/Tern.docc/FromRedis/Clients.md")
       .standardized
     let section = try String(contentsOf: page, encoding: .utf8).split(separator: "\n")
       .drop { $0 != "### Differences from one server" }.dropFirst().prefix { !$0.hasPrefix("#") }
