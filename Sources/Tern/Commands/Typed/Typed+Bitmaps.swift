@@ -1,22 +1,23 @@
 // Generated from the command table. To update it, run `swift run tern-generate`.
 
-/// Options of `BITCOUNT`.
+/// The types of the options that the command `BITCOUNT` takes.
 public enum BITCOUNT {
-  /// One of `BYTE | BIT`.
+  /// A choice between these options of `BITCOUNT`: `BYTE | BIT`.
   public enum Unit: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `BYTE`
+    /// Measures the range in bytes. This is `BYTE` in the syntax of `BITCOUNT`.
     case byte = "BYTE"
-    /// `BIT`
+    /// Measures the range in bits. This is `BIT` in the syntax of `BITCOUNT`.
     case bit = "BIT"
   }
 
-  /// `end [BYTE | BIT]`
+  /// Arguments that `BITCOUNT` takes together: `end [BYTE | BIT]`.
   public struct EndUnitBlock: KeyspaceRequestPart, Hashable, Sendable {
-    /// `end`
+    /// The offset at which the range ends, inclusive. A negative offset counts from the end. This is `end` in the
+    /// syntax of `BITCOUNT`.
     public var end: Int
-    /// `[BYTE | BIT]`
+    /// The unit of the range's offsets, or nil for bytes. This is `[BYTE | BIT]` in the syntax of `BITCOUNT`.
     public var unit: Unit?
-    /// `end [BYTE | BIT]`
+    /// Creates the arguments `end [BYTE | BIT]` of `BITCOUNT`.
     public init(end: Int, unit: Unit? = nil) {
       self.end = end
       self.unit = unit
@@ -24,13 +25,14 @@ public enum BITCOUNT {
     package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(end).part(unit) }
   }
 
-  /// `start end [BYTE | BIT]`
+  /// Arguments that `BITCOUNT` takes together: `start end [BYTE | BIT]`.
   public struct Range: KeyspaceRequestPart, Hashable, Sendable {
-    /// `start`
+    /// The offset at which the range starts. A negative offset counts from the end. This is `start` in the syntax of
+    /// `BITCOUNT`.
     public var start: Int
-    /// `end [BYTE | BIT]`
+    /// The end of the range, and the unit of its offsets. This is `end [BYTE | BIT]` in the syntax of `BITCOUNT`.
     public var endUnitBlock: EndUnitBlock
-    /// `start end [BYTE | BIT]`
+    /// Creates the arguments `start end [BYTE | BIT]` of `BITCOUNT`.
     public init(start: Int, endUnitBlock: EndUnitBlock) {
       self.start = start
       self.endUnitBlock = endUnitBlock
@@ -41,15 +43,16 @@ public enum BITCOUNT {
   }
 }
 
-/// Options of `BITFIELD`.
+/// The types of the options that the command `BITFIELD` takes.
 public enum BITFIELD {
-  /// `encoding offset`
+  /// Arguments that `BITFIELD` takes together: `encoding offset`.
   public struct GetBlock: KeyspaceRequestPart, Hashable, Sendable {
-    /// `encoding`
+    /// The integer's type and width in bits, such as `i8` for signed or `u16` for unsigned. This is `encoding` in the
+    /// syntax of `BITFIELD`.
     public var encoding: Bytes
-    /// `offset`
+    /// The position of the integer in the string, in bits. This is `offset` in the syntax of `BITFIELD`.
     public var offset: Int
-    /// `encoding offset`
+    /// Creates the arguments `encoding offset` of `BITFIELD`.
     public init(encoding: some KeyspaceBytes, offset: Int) {
       self.encoding = Bytes(encoding)
       self.offset = offset
@@ -59,25 +62,26 @@ public enum BITFIELD {
     }
   }
 
-  /// One of `WRAP | SAT | FAIL`.
+  /// A choice between these options of `BITFIELD`: `WRAP | SAT | FAIL`.
   public enum OverflowBlock: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `WRAP`
+    /// Wraps around on overflow. This is `WRAP` in the syntax of `BITFIELD`.
     case wrap = "WRAP"
-    /// `SAT`
+    /// Stops at the smallest or the largest value on overflow. This is `SAT` in the syntax of `BITFIELD`.
     case sat = "SAT"
-    /// `FAIL`
+    /// Skips a write that would overflow, and returns nil for it. This is `FAIL` in the syntax of `BITFIELD`.
     case fail = "FAIL"
   }
 
-  /// `encoding offset value`
+  /// Arguments that `BITFIELD` takes together: `encoding offset value`.
   public struct SetBlock: KeyspaceRequestPart, Hashable, Sendable {
-    /// `encoding`
+    /// The integer's type and width in bits, such as `i8` for signed or `u16` for unsigned. This is `encoding` in the
+    /// syntax of `BITFIELD`.
     public var encoding: Bytes
-    /// `offset`
+    /// The position of the integer in the string, in bits. This is `offset` in the syntax of `BITFIELD`.
     public var offset: Int
-    /// `value`
+    /// The value to store. This is `value` in the syntax of `BITFIELD`.
     public var value: Int
-    /// `encoding offset value`
+    /// Creates the arguments `encoding offset value` of `BITFIELD`.
     public init(encoding: some KeyspaceBytes, offset: Int, value: Int) {
       self.encoding = Bytes(encoding)
       self.offset = offset
@@ -88,15 +92,16 @@ public enum BITFIELD {
     }
   }
 
-  /// `encoding offset increment`
+  /// Arguments that `BITFIELD` takes together: `encoding offset increment`.
   public struct IncrbyBlock: KeyspaceRequestPart, Hashable, Sendable {
-    /// `encoding`
+    /// The integer's type and width in bits, such as `i8` for signed or `u16` for unsigned. This is `encoding` in the
+    /// syntax of `BITFIELD`.
     public var encoding: Bytes
-    /// `offset`
+    /// The position of the integer in the string, in bits. This is `offset` in the syntax of `BITFIELD`.
     public var offset: Int
-    /// `increment`
+    /// The amount to add, which may be negative. This is `increment` in the syntax of `BITFIELD`.
     public var increment: Int
-    /// `encoding offset increment`
+    /// Creates the arguments `encoding offset increment` of `BITFIELD`.
     public init(encoding: some KeyspaceBytes, offset: Int, increment: Int) {
       self.encoding = Bytes(encoding)
       self.offset = offset
@@ -107,11 +112,12 @@ public enum BITFIELD {
     }
   }
 
-  /// One of `SET encoding offset value | INCRBY encoding offset increment`.
+  /// A choice between these options of `BITFIELD`: `SET encoding offset value | INCRBY encoding offset increment`.
   public enum WriteOperation: KeyspaceRequestPart, Hashable, Sendable {
-    /// `SET encoding offset value`
+    /// Writes an integer, and returns its old value. This is `SET encoding offset value` in the syntax of `BITFIELD`.
     case setBlock(SetBlock)
-    /// `INCRBY encoding offset increment`
+    /// Adds to an integer, and returns its new value. This is `INCRBY encoding offset increment` in the syntax of
+    /// `BITFIELD`.
     case incrbyBlock(IncrbyBlock)
 
     package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
@@ -122,13 +128,17 @@ public enum BITFIELD {
     }
   }
 
-  /// `[OVERFLOW <WRAP | SAT | FAIL>] <SET encoding offset value | INCRBY encoding offset increment>`
+  /// Arguments that `BITFIELD` takes together: `[OVERFLOW <WRAP | SAT | FAIL>] <SET encoding offset value | INCRBY
+  /// encoding offset increment>`.
   public struct Write: KeyspaceRequestPart, Hashable, Sendable {
-    /// `[OVERFLOW <WRAP | SAT | FAIL>]`
+    /// How this write and later writes handle an overflow. This is `[OVERFLOW <WRAP | SAT | FAIL>]` in the syntax of
+    /// `BITFIELD`.
     public var overflowBlock: OverflowBlock?
-    /// `<SET encoding offset value | INCRBY encoding offset increment>`
+    /// The write to perform. This is `<SET encoding offset value | INCRBY encoding offset increment>` in the syntax of
+    /// `BITFIELD`.
     public var writeOperation: WriteOperation
-    /// `[OVERFLOW <WRAP | SAT | FAIL>] <SET encoding offset value | INCRBY encoding offset increment>`
+    /// Creates the arguments `[OVERFLOW <WRAP | SAT | FAIL>] <SET encoding offset value | INCRBY encoding offset
+    /// increment>` of `BITFIELD`.
     public init(overflowBlock: OverflowBlock? = nil, writeOperation: WriteOperation) {
       self.overflowBlock = overflowBlock
       self.writeOperation = writeOperation
@@ -138,12 +148,13 @@ public enum BITFIELD {
     }
   }
 
-  /// One of `GET encoding offset | [OVERFLOW <WRAP | SAT | FAIL>] <SET encoding offset value | INCRBY encoding offset
-  /// increment>`.
+  /// A choice between these options of `BITFIELD`: `GET encoding offset | [OVERFLOW <WRAP | SAT | FAIL>] <SET encoding
+  /// offset value | INCRBY encoding offset increment>`.
   public enum Operation: KeyspaceRequestPart, Hashable, Sendable {
-    /// `GET encoding offset`
+    /// Reads an integer. This is `GET encoding offset` in the syntax of `BITFIELD`.
     case getBlock(GetBlock)
-    /// `[OVERFLOW <WRAP | SAT | FAIL>] <SET encoding offset value | INCRBY encoding offset increment>`
+    /// Writes an integer, or adds to it. This is `[OVERFLOW <WRAP | SAT | FAIL>] <SET encoding offset value | INCRBY
+    /// encoding offset increment>` in the syntax of `BITFIELD`.
     case write(Write)
 
     package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
@@ -155,15 +166,16 @@ public enum BITFIELD {
   }
 }
 
-/// Options of `BITFIELD_RO`.
+/// The types of the options that the command `BITFIELD_RO` takes.
 public enum BITFIELDRO {
-  /// `encoding offset`
+  /// Arguments that `BITFIELD_RO` takes together: `encoding offset`.
   public struct GetBlock: KeyspaceRequestPart, Hashable, Sendable {
-    /// `encoding`
+    /// The integer's type and width in bits, such as `i8` for signed or `u16` for unsigned. This is `encoding` in the
+    /// syntax of `BITFIELD_RO`.
     public var encoding: Bytes
-    /// `offset`
+    /// The position of the integer in the string, in bits. This is `offset` in the syntax of `BITFIELD_RO`.
     public var offset: Int
-    /// `encoding offset`
+    /// Creates the arguments `encoding offset` of `BITFIELD_RO`.
     public init(encoding: some KeyspaceBytes, offset: Int) {
       self.encoding = Bytes(encoding)
       self.offset = offset
@@ -174,38 +186,39 @@ public enum BITFIELDRO {
   }
 }
 
-/// Options of `BITOP`.
+/// The types of the options that the command `BITOP` takes.
 public enum BITOP {
-  /// One of `AND | OR | XOR | NOT`.
+  /// A choice between these options of `BITOP`: `AND | OR | XOR | NOT`.
   public enum Operation: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `AND`
+    /// Sets the bits that are set in all sources. This is `AND` in the syntax of `BITOP`.
     case and = "AND"
-    /// `OR`
+    /// Sets the bits that are set in any source. This is `OR` in the syntax of `BITOP`.
     case or = "OR"
-    /// `XOR`
+    /// Sets the bits that are set in an odd number of sources. This is `XOR` in the syntax of `BITOP`.
     case xor = "XOR"
-    /// `NOT`
+    /// Inverts the bits of a single source. This is `NOT` in the syntax of `BITOP`.
     case not = "NOT"
   }
 }
 
-/// Options of `BITPOS`.
+/// The types of the options that the command `BITPOS` takes.
 public enum BITPOS {
-  /// One of `BYTE | BIT`.
+  /// A choice between these options of `BITPOS`: `BYTE | BIT`.
   public enum Unit: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `BYTE`
+    /// Measures the range in bytes. This is `BYTE` in the syntax of `BITPOS`.
     case byte = "BYTE"
-    /// `BIT`
+    /// Measures the range in bits. This is `BIT` in the syntax of `BITPOS`.
     case bit = "BIT"
   }
 
-  /// `end [BYTE | BIT]`
+  /// Arguments that `BITPOS` takes together: `end [BYTE | BIT]`.
   public struct EndUnitBlock: KeyspaceRequestPart, Hashable, Sendable {
-    /// `end`
+    /// The offset at which the range ends, inclusive. A negative offset counts from the end. This is `end` in the
+    /// syntax of `BITPOS`.
     public var end: Int
-    /// `[BYTE | BIT]`
+    /// The unit of the range's offsets, or nil for bytes. This is `[BYTE | BIT]` in the syntax of `BITPOS`.
     public var unit: Unit?
-    /// `end [BYTE | BIT]`
+    /// Creates the arguments `end [BYTE | BIT]` of `BITPOS`.
     public init(end: Int, unit: Unit? = nil) {
       self.end = end
       self.unit = unit
@@ -213,13 +226,15 @@ public enum BITPOS {
     package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(end).part(unit) }
   }
 
-  /// `start [end [BYTE | BIT]]`
+  /// Arguments that `BITPOS` takes together: `start [end [BYTE | BIT]]`.
   public struct Range: KeyspaceRequestPart, Hashable, Sendable {
-    /// `start`
+    /// The offset at which the range starts. A negative offset counts from the end. This is `start` in the syntax of
+    /// `BITPOS`.
     public var start: Int
-    /// `[end [BYTE | BIT]]`
+    /// The end of the range and the unit of its offsets, or nil for the end of the string. This is `[end [BYTE | BIT]]`
+    /// in the syntax of `BITPOS`.
     public var endUnitBlock: EndUnitBlock?
-    /// `start [end [BYTE | BIT]]`
+    /// Creates the arguments `start [end [BYTE | BIT]]` of `BITPOS`.
     public init(start: Int, endUnitBlock: EndUnitBlock? = nil) {
       self.start = start
       self.endUnitBlock = endUnitBlock
@@ -233,7 +248,7 @@ public enum BITPOS {
 extension KeyspaceReading where Self: ~Copyable {
   /// Counts the bits that are set in a string, or in a part of it.
   ///
-  /// `BITCOUNT`, since Redis 2.6.0. Complexity: O(N) in the bytes looked at.
+  /// This is the command `BITCOUNT`, available since Redis 2.6.0. Complexity: O(N) in the bytes looked at.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func bitcount(_ key: some KeyspaceBytes, range: BITCOUNT.Range? = nil) throws(TernError) -> Int {
     try run(.bitcount(key, range: range))
@@ -241,7 +256,7 @@ extension KeyspaceReading where Self: ~Copyable {
 
   /// Reads integers of any width inside a string.
   ///
-  /// `BITFIELD_RO`, since Redis 6.0.0. Complexity: O(1) an operation.
+  /// This is the command `BITFIELD_RO`, available since Redis 6.0.0. Complexity: O(1) an operation.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func bitfieldRo(_ key: some KeyspaceBytes, getBlocks: [BITFIELDRO.GetBlock] = []) throws(TernError) -> [Int] {
     try run(.bitfieldRo(key, getBlocks: getBlocks))
@@ -249,7 +264,7 @@ extension KeyspaceReading where Self: ~Copyable {
 
   /// Finds the first bit that is set, or clear.
   ///
-  /// `BITPOS`, since Redis 2.8.7. Complexity: O(N) in the bytes looked at.
+  /// This is the command `BITPOS`, available since Redis 2.8.7. Complexity: O(N) in the bytes looked at.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func bitpos(_ key: some KeyspaceBytes, bit: Int, range: BITPOS.Range? = nil) throws(TernError) -> Int {
     try run(.bitpos(key, bit: bit, range: range))
@@ -257,7 +272,7 @@ extension KeyspaceReading where Self: ~Copyable {
 
   /// Returns one bit of a string.
   ///
-  /// `GETBIT`, since Redis 2.2.0. Complexity: O(1).
+  /// This is the command `GETBIT`, available since Redis 2.2.0. Complexity: O(1).
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func getbit(_ key: some KeyspaceBytes, offset: Int) throws(TernError) -> Int {
     try run(.getbit(key, offset: offset))
@@ -267,17 +282,15 @@ extension KeyspaceReading where Self: ~Copyable {
 extension KeyspaceWriting where Self: ~Copyable {
   /// Reads and writes integers of any width inside a string.
   ///
-  /// `BITFIELD`, since Redis 3.2.0. Complexity: O(1) an operation.
+  /// This is the command `BITFIELD`, available since Redis 3.2.0. Complexity: O(1) an operation.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func bitfield(_ key: some KeyspaceBytes, operations: [BITFIELD.Operation] = [])
     throws(TernError) -> [Int?]
-  {
-    try run(.bitfield(key, operations: operations))
-  }
+  { try run(.bitfield(key, operations: operations)) }
 
   /// Joins strings bit by bit and keeps the result.
   ///
-  /// `BITOP`, since Redis 2.6.0. Complexity: O(N) in the bytes of the longest string.
+  /// This is the command `BITOP`, available since Redis 2.6.0. Complexity: O(N) in the bytes of the longest string.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @_disfavoredOverload @discardableResult public func bitop(
     operation: BITOP.Operation, destkey: some KeyspaceBytes, keys: [some KeyspaceBytes]
@@ -285,7 +298,7 @@ extension KeyspaceWriting where Self: ~Copyable {
 
   /// Sets or clears one bit of a string, and returns what it was.
   ///
-  /// `SETBIT`, since Redis 2.2.0. Complexity: O(1).
+  /// This is the command `SETBIT`, available since Redis 2.2.0. Complexity: O(1).
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func setbit(_ key: some KeyspaceBytes, offset: Int, value: Int) throws(TernError) -> Int {
     try run(.setbit(key, offset: offset, value: value))
@@ -293,70 +306,63 @@ extension KeyspaceWriting where Self: ~Copyable {
 }
 
 extension Leader {
-  /// Counts the bits that are set in a string, or in a part of it. `BITCOUNT`.
+  /// Counts the bits that are set in a string, or in a part of it. This is the command `BITCOUNT`.
   public func bitcount(_ key: some KeyspaceBytes, range: BITCOUNT.Range? = nil) async throws -> Int {
     try await run(.bitcount(key, range: range))
   }
-  /// Reads and writes integers of any width inside a string. `BITFIELD`.
+  /// Reads and writes integers of any width inside a string. This is the command `BITFIELD`.
   @discardableResult public func bitfield(_ key: some KeyspaceBytes, operations: [BITFIELD.Operation] = []) async throws
     -> [Int?]
-  {
-    try await run(.bitfield(key, operations: operations))
-  }
-  /// Reads integers of any width inside a string. `BITFIELD_RO`.
+  { try await run(.bitfield(key, operations: operations)) }
+  /// Reads integers of any width inside a string. This is the command `BITFIELD_RO`.
   public func bitfieldRo(_ key: some KeyspaceBytes, getBlocks: [BITFIELDRO.GetBlock] = []) async throws -> [Int] {
     try await run(.bitfieldRo(key, getBlocks: getBlocks))
   }
-  /// Joins strings bit by bit and keeps the result. `BITOP`.
+  /// Joins strings bit by bit and keeps the result. This is the command `BITOP`.
   @_disfavoredOverload @discardableResult public func bitop(
     operation: BITOP.Operation, destkey: some KeyspaceBytes, keys: [some KeyspaceBytes]
   ) async throws -> Int { try await run(.bitop(operation: operation, destkey: destkey, keys: keys)) }
-  /// Finds the first bit that is set, or clear. `BITPOS`.
+  /// Finds the first bit that is set, or clear. This is the command `BITPOS`.
   public func bitpos(_ key: some KeyspaceBytes, bit: Int, range: BITPOS.Range? = nil) async throws -> Int {
     try await run(.bitpos(key, bit: bit, range: range))
   }
-  /// Returns one bit of a string. `GETBIT`.
+  /// Returns one bit of a string. This is the command `GETBIT`.
   public func getbit(_ key: some KeyspaceBytes, offset: Int) async throws -> Int {
     try await run(.getbit(key, offset: offset))
   }
-  /// Sets or clears one bit of a string, and returns what it was. `SETBIT`.
+  /// Sets or clears one bit of a string, and returns what it was. This is the command `SETBIT`.
   @discardableResult public func setbit(_ key: some KeyspaceBytes, offset: Int, value: Int) async throws -> Int {
     try await run(.setbit(key, offset: offset, value: value))
   }
 }
 
 extension KeyspaceCommand {
-  /// Counts the bits that are set in a string, or in a part of it. `BITCOUNT`.
+  /// Counts the bits that are set in a string, or in a part of it. This is the command `BITCOUNT`.
   @_disfavoredOverload public static func bitcount(_ key: some KeyspaceBytes, range: BITCOUNT.Range? = nil) -> Self
-  where Value == Int {
-    Self(.init("BITCOUNT").value(key).part(range)) { try $0.asInteger() }
-  }
-  /// Reads and writes integers of any width inside a string. `BITFIELD`.
+  where Value == Int { Self(.init("BITCOUNT").value(key).part(range)) { try $0.asInteger() } }
+  /// Reads and writes integers of any width inside a string. This is the command `BITFIELD`.
   @_disfavoredOverload public static func bitfield(_ key: some KeyspaceBytes, operations: [BITFIELD.Operation] = [])
-    -> Self
-  where Value == [Int?] { Self(.init("BITFIELD").value(key).parts(operations)) { try $0.asOptionalIntegerArray() } }
-  /// Reads integers of any width inside a string. `BITFIELD_RO`.
+    -> Self where Value == [Int?]
+  { Self(.init("BITFIELD").value(key).parts(operations)) { try $0.asOptionalIntegerArray() } }
+  /// Reads integers of any width inside a string. This is the command `BITFIELD_RO`.
   @_disfavoredOverload public static func bitfieldRo(_ key: some KeyspaceBytes, getBlocks: [BITFIELDRO.GetBlock] = [])
-    -> Self
-  where Value == [Int] {
-    Self(.init("BITFIELD_RO").value(key).parts(getBlocks, eachAfter: "GET")) { try $0.asIntegerArray() }
-  }
-  /// Joins strings bit by bit and keeps the result. `BITOP`.
+    -> Self where Value == [Int]
+  { Self(.init("BITFIELD_RO").value(key).parts(getBlocks, eachAfter: "GET")) { try $0.asIntegerArray() } }
+  /// Joins strings bit by bit and keeps the result. This is the command `BITOP`.
   @_disfavoredOverload public static func bitop(
     operation: BITOP.Operation, destkey: some KeyspaceBytes, keys: [some KeyspaceBytes]
-  ) -> Self
-  where Value == Int { Self(.init("BITOP").part(operation).value(destkey).values(keys)) { try $0.asInteger() } }
-  /// Finds the first bit that is set, or clear. `BITPOS`.
+  ) -> Self where Value == Int {
+    Self(.init("BITOP").part(operation).value(destkey).values(keys)) { try $0.asInteger() }
+  }
+  /// Finds the first bit that is set, or clear. This is the command `BITPOS`.
   @_disfavoredOverload public static func bitpos(_ key: some KeyspaceBytes, bit: Int, range: BITPOS.Range? = nil)
-    -> Self
-  where Value == Int { Self(.init("BITPOS").value(key).value(bit).part(range)) { try $0.asInteger() } }
-  /// Returns one bit of a string. `GETBIT`.
+    -> Self where Value == Int
+  { Self(.init("BITPOS").value(key).value(bit).part(range)) { try $0.asInteger() } }
+  /// Returns one bit of a string. This is the command `GETBIT`.
   @_disfavoredOverload public static func getbit(_ key: some KeyspaceBytes, offset: Int) -> Self where Value == Int {
     Self(.init("GETBIT").value(key).value(offset)) { try $0.asInteger() }
   }
-  /// Sets or clears one bit of a string, and returns what it was. `SETBIT`.
+  /// Sets or clears one bit of a string, and returns what it was. This is the command `SETBIT`.
   @_disfavoredOverload public static func setbit(_ key: some KeyspaceBytes, offset: Int, value: Int) -> Self
-  where Value == Int {
-    Self(.init("SETBIT").value(key).value(offset).value(value)) { try $0.asInteger() }
-  }
+  where Value == Int { Self(.init("SETBIT").value(key).value(offset).value(value)) { try $0.asInteger() } }
 }

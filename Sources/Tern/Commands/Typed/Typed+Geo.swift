@@ -1,24 +1,24 @@
 // Generated from the command table. To update it, run `swift run tern-generate`.
 
-/// Options of `GEOADD`.
+/// The types of the options that the command `GEOADD` takes.
 public enum GEOADD {
-  /// One of `NX | XX`.
+  /// A choice between these options of `GEOADD`: `NX | XX`.
   public enum Condition: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `NX`
+    /// Only adds new members, and does not update existing members. This is `NX` in the syntax of `GEOADD`.
     case nx = "NX"
-    /// `XX`
+    /// Only updates existing members, and adds no new members. This is `XX` in the syntax of `GEOADD`.
     case xx = "XX"
   }
 
-  /// `longitude latitude member`
+  /// Arguments that `GEOADD` takes together: `longitude latitude member`.
   public struct Data: KeyspaceRequestPart, Hashable, Sendable {
-    /// `longitude`
+    /// The longitude, in degrees east. This is `longitude` in the syntax of `GEOADD`.
     public var longitude: Double
-    /// `latitude`
+    /// The latitude, in degrees north. This is `latitude` in the syntax of `GEOADD`.
     public var latitude: Double
-    /// `member`
+    /// The member's name. This is `member` in the syntax of `GEOADD`.
     public var member: Bytes
-    /// `longitude latitude member`
+    /// Creates the arguments `longitude latitude member` of `GEOADD`.
     public init(longitude: Double, latitude: Double, member: some KeyspaceBytes) {
       self.longitude = longitude
       self.latitude = latitude
@@ -30,30 +30,30 @@ public enum GEOADD {
   }
 }
 
-/// Options of `GEODIST`.
+/// The types of the options that the command `GEODIST` takes.
 public enum GEODIST {
-  /// One of `M | KM | FT | MI`.
+  /// A choice between these options of `GEODIST`: `M | KM | FT | MI`.
   public enum Unit: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `M`
+    /// Measures distances in metres. This is `M` in the syntax of `GEODIST`.
     case m = "M"
-    /// `KM`
+    /// Measures distances in kilometres. This is `KM` in the syntax of `GEODIST`.
     case km = "KM"
-    /// `FT`
+    /// Measures distances in feet. This is `FT` in the syntax of `GEODIST`.
     case ft = "FT"
-    /// `MI`
+    /// Measures distances in miles. This is `MI` in the syntax of `GEODIST`.
     case mi = "MI"
   }
 }
 
-/// Options of `GEOSEARCH`.
+/// The types of the options that the command `GEOSEARCH` takes.
 public enum GEOSEARCH {
-  /// `longitude latitude`
+  /// Arguments that `GEOSEARCH` takes together: `longitude latitude`.
   public struct Fromlonlat: KeyspaceRequestPart, Hashable, Sendable {
-    /// `longitude`
+    /// The longitude, in degrees east. This is `longitude` in the syntax of `GEOSEARCH`.
     public var longitude: Double
-    /// `latitude`
+    /// The latitude, in degrees north. This is `latitude` in the syntax of `GEOSEARCH`.
     public var latitude: Double
-    /// `longitude latitude`
+    /// Creates the arguments `longitude latitude` of `GEOSEARCH`.
     public init(longitude: Double, latitude: Double) {
       self.longitude = longitude
       self.latitude = latitude
@@ -63,11 +63,11 @@ public enum GEOSEARCH {
     }
   }
 
-  /// One of `FROMMEMBER member | FROMLONLAT longitude latitude`.
+  /// A choice between these options of `GEOSEARCH`: `FROMMEMBER member | FROMLONLAT longitude latitude`.
   public enum From: KeyspaceRequestPart, Hashable, Sendable {
-    /// `FROMMEMBER member`
+    /// Centres the search on this member. This is `FROMMEMBER member` in the syntax of `GEOSEARCH`.
     case member(Bytes)
-    /// `FROMLONLAT longitude latitude`
+    /// Centres the search on this position. This is `FROMLONLAT longitude latitude` in the syntax of `GEOSEARCH`.
     case fromlonlat(Fromlonlat)
 
     package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
@@ -78,25 +78,25 @@ public enum GEOSEARCH {
     }
   }
 
-  /// One of `M | KM | FT | MI`.
+  /// A choice between these options of `GEOSEARCH`: `M | KM | FT | MI`.
   public enum Unit: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `M`
+    /// Measures distances in metres. This is `M` in the syntax of `GEOSEARCH`.
     case m = "M"
-    /// `KM`
+    /// Measures distances in kilometres. This is `KM` in the syntax of `GEOSEARCH`.
     case km = "KM"
-    /// `FT`
+    /// Measures distances in feet. This is `FT` in the syntax of `GEOSEARCH`.
     case ft = "FT"
-    /// `MI`
+    /// Measures distances in miles. This is `MI` in the syntax of `GEOSEARCH`.
     case mi = "MI"
   }
 
-  /// `BYRADIUS radius <M | KM | FT | MI>`
+  /// Arguments that `GEOSEARCH` takes together: `BYRADIUS radius <M | KM | FT | MI>`.
   public struct Circle: KeyspaceRequestPart, Hashable, Sendable {
-    /// `BYRADIUS radius`
+    /// The radius of the circle to search. This is `BYRADIUS radius` in the syntax of `GEOSEARCH`.
     public var radius: Double
-    /// `<M | KM | FT | MI>`
+    /// The unit of the search area's size. This is `<M | KM | FT | MI>` in the syntax of `GEOSEARCH`.
     public var unit: Unit
-    /// `BYRADIUS radius <M | KM | FT | MI>`
+    /// Creates the arguments `BYRADIUS radius <M | KM | FT | MI>` of `GEOSEARCH`.
     public init(radius: Double, unit: Unit) {
       self.radius = radius
       self.unit = unit
@@ -106,15 +106,15 @@ public enum GEOSEARCH {
     }
   }
 
-  /// `BYBOX width height <M | KM | FT | MI>`
+  /// Arguments that `GEOSEARCH` takes together: `BYBOX width height <M | KM | FT | MI>`.
   public struct Box: KeyspaceRequestPart, Hashable, Sendable {
-    /// `BYBOX width`
+    /// The width of the rectangle to search. This is `BYBOX width` in the syntax of `GEOSEARCH`.
     public var width: Double
-    /// `height`
+    /// The height of the rectangle to search. This is `height` in the syntax of `GEOSEARCH`.
     public var height: Double
-    /// `<M | KM | FT | MI>`
+    /// The unit of the search area's size. This is `<M | KM | FT | MI>` in the syntax of `GEOSEARCH`.
     public var unit: Unit
-    /// `BYBOX width height <M | KM | FT | MI>`
+    /// Creates the arguments `BYBOX width height <M | KM | FT | MI>` of `GEOSEARCH`.
     public init(width: Double, height: Double, unit: Unit) {
       self.width = width
       self.height = height
@@ -125,11 +125,12 @@ public enum GEOSEARCH {
     }
   }
 
-  /// One of `BYRADIUS radius <M | KM | FT | MI> | BYBOX width height <M | KM | FT | MI>`.
+  /// A choice between these options of `GEOSEARCH`: `BYRADIUS radius <M | KM | FT | MI> | BYBOX width height <M | KM |
+  /// FT | MI>`.
   public enum By: KeyspaceRequestPart, Hashable, Sendable {
-    /// `BYRADIUS radius <M | KM | FT | MI>`
+    /// Searches within a circle. This is `BYRADIUS radius <M | KM | FT | MI>` in the syntax of `GEOSEARCH`.
     case circle(Circle)
-    /// `BYBOX width height <M | KM | FT | MI>`
+    /// Searches within a rectangle. This is `BYBOX width height <M | KM | FT | MI>` in the syntax of `GEOSEARCH`.
     case box(Box)
 
     package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
@@ -140,21 +141,22 @@ public enum GEOSEARCH {
     }
   }
 
-  /// One of `ASC | DESC`.
+  /// A choice between these options of `GEOSEARCH`: `ASC | DESC`.
   public enum Order: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `ASC`
+    /// Sorts the results in ascending order. This is `ASC` in the syntax of `GEOSEARCH`.
     case asc = "ASC"
-    /// `DESC`
+    /// Sorts the results in descending order. This is `DESC` in the syntax of `GEOSEARCH`.
     case desc = "DESC"
   }
 
-  /// `COUNT count [ANY]`
+  /// Arguments that `GEOSEARCH` takes together: `COUNT count [ANY]`.
   public struct CountBlock: KeyspaceRequestPart, Hashable, Sendable {
-    /// `COUNT count`
+    /// The maximum number of members to return. This is `COUNT count` in the syntax of `GEOSEARCH`.
     public var count: Int
-    /// `[ANY]`
+    /// Whether the search stops as soon as it has enough members, even if they are not the nearest. This is `[ANY]` in
+    /// the syntax of `GEOSEARCH`.
     public var any: Bool
-    /// `COUNT count [ANY]`
+    /// Creates the arguments `COUNT count [ANY]` of `GEOSEARCH`.
     public init(count: Int, any: Bool = false) {
       self.count = count
       self.any = any
@@ -165,15 +167,15 @@ public enum GEOSEARCH {
   }
 }
 
-/// Options of `GEOSEARCHSTORE`.
+/// The types of the options that the command `GEOSEARCHSTORE` takes.
 public enum GEOSEARCHSTORE {
-  /// `longitude latitude`
+  /// Arguments that `GEOSEARCHSTORE` takes together: `longitude latitude`.
   public struct Fromlonlat: KeyspaceRequestPart, Hashable, Sendable {
-    /// `longitude`
+    /// The longitude, in degrees east. This is `longitude` in the syntax of `GEOSEARCHSTORE`.
     public var longitude: Double
-    /// `latitude`
+    /// The latitude, in degrees north. This is `latitude` in the syntax of `GEOSEARCHSTORE`.
     public var latitude: Double
-    /// `longitude latitude`
+    /// Creates the arguments `longitude latitude` of `GEOSEARCHSTORE`.
     public init(longitude: Double, latitude: Double) {
       self.longitude = longitude
       self.latitude = latitude
@@ -183,11 +185,11 @@ public enum GEOSEARCHSTORE {
     }
   }
 
-  /// One of `FROMMEMBER member | FROMLONLAT longitude latitude`.
+  /// A choice between these options of `GEOSEARCHSTORE`: `FROMMEMBER member | FROMLONLAT longitude latitude`.
   public enum From: KeyspaceRequestPart, Hashable, Sendable {
-    /// `FROMMEMBER member`
+    /// Centres the search on this member. This is `FROMMEMBER member` in the syntax of `GEOSEARCHSTORE`.
     case member(Bytes)
-    /// `FROMLONLAT longitude latitude`
+    /// Centres the search on this position. This is `FROMLONLAT longitude latitude` in the syntax of `GEOSEARCHSTORE`.
     case fromlonlat(Fromlonlat)
 
     package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
@@ -198,25 +200,25 @@ public enum GEOSEARCHSTORE {
     }
   }
 
-  /// One of `M | KM | FT | MI`.
+  /// A choice between these options of `GEOSEARCHSTORE`: `M | KM | FT | MI`.
   public enum Unit: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `M`
+    /// Measures distances in metres. This is `M` in the syntax of `GEOSEARCHSTORE`.
     case m = "M"
-    /// `KM`
+    /// Measures distances in kilometres. This is `KM` in the syntax of `GEOSEARCHSTORE`.
     case km = "KM"
-    /// `FT`
+    /// Measures distances in feet. This is `FT` in the syntax of `GEOSEARCHSTORE`.
     case ft = "FT"
-    /// `MI`
+    /// Measures distances in miles. This is `MI` in the syntax of `GEOSEARCHSTORE`.
     case mi = "MI"
   }
 
-  /// `BYRADIUS radius <M | KM | FT | MI>`
+  /// Arguments that `GEOSEARCHSTORE` takes together: `BYRADIUS radius <M | KM | FT | MI>`.
   public struct Circle: KeyspaceRequestPart, Hashable, Sendable {
-    /// `BYRADIUS radius`
+    /// The radius of the circle to search. This is `BYRADIUS radius` in the syntax of `GEOSEARCHSTORE`.
     public var radius: Double
-    /// `<M | KM | FT | MI>`
+    /// The unit of the search area's size. This is `<M | KM | FT | MI>` in the syntax of `GEOSEARCHSTORE`.
     public var unit: Unit
-    /// `BYRADIUS radius <M | KM | FT | MI>`
+    /// Creates the arguments `BYRADIUS radius <M | KM | FT | MI>` of `GEOSEARCHSTORE`.
     public init(radius: Double, unit: Unit) {
       self.radius = radius
       self.unit = unit
@@ -226,15 +228,15 @@ public enum GEOSEARCHSTORE {
     }
   }
 
-  /// `BYBOX width height <M | KM | FT | MI>`
+  /// Arguments that `GEOSEARCHSTORE` takes together: `BYBOX width height <M | KM | FT | MI>`.
   public struct Box: KeyspaceRequestPart, Hashable, Sendable {
-    /// `BYBOX width`
+    /// The width of the rectangle to search. This is `BYBOX width` in the syntax of `GEOSEARCHSTORE`.
     public var width: Double
-    /// `height`
+    /// The height of the rectangle to search. This is `height` in the syntax of `GEOSEARCHSTORE`.
     public var height: Double
-    /// `<M | KM | FT | MI>`
+    /// The unit of the search area's size. This is `<M | KM | FT | MI>` in the syntax of `GEOSEARCHSTORE`.
     public var unit: Unit
-    /// `BYBOX width height <M | KM | FT | MI>`
+    /// Creates the arguments `BYBOX width height <M | KM | FT | MI>` of `GEOSEARCHSTORE`.
     public init(width: Double, height: Double, unit: Unit) {
       self.width = width
       self.height = height
@@ -245,11 +247,12 @@ public enum GEOSEARCHSTORE {
     }
   }
 
-  /// One of `BYRADIUS radius <M | KM | FT | MI> | BYBOX width height <M | KM | FT | MI>`.
+  /// A choice between these options of `GEOSEARCHSTORE`: `BYRADIUS radius <M | KM | FT | MI> | BYBOX width height <M |
+  /// KM | FT | MI>`.
   public enum By: KeyspaceRequestPart, Hashable, Sendable {
-    /// `BYRADIUS radius <M | KM | FT | MI>`
+    /// Searches within a circle. This is `BYRADIUS radius <M | KM | FT | MI>` in the syntax of `GEOSEARCHSTORE`.
     case circle(Circle)
-    /// `BYBOX width height <M | KM | FT | MI>`
+    /// Searches within a rectangle. This is `BYBOX width height <M | KM | FT | MI>` in the syntax of `GEOSEARCHSTORE`.
     case box(Box)
 
     package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
@@ -260,21 +263,22 @@ public enum GEOSEARCHSTORE {
     }
   }
 
-  /// One of `ASC | DESC`.
+  /// A choice between these options of `GEOSEARCHSTORE`: `ASC | DESC`.
   public enum Order: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `ASC`
+    /// Sorts the results in ascending order. This is `ASC` in the syntax of `GEOSEARCHSTORE`.
     case asc = "ASC"
-    /// `DESC`
+    /// Sorts the results in descending order. This is `DESC` in the syntax of `GEOSEARCHSTORE`.
     case desc = "DESC"
   }
 
-  /// `COUNT count [ANY]`
+  /// Arguments that `GEOSEARCHSTORE` takes together: `COUNT count [ANY]`.
   public struct CountBlock: KeyspaceRequestPart, Hashable, Sendable {
-    /// `COUNT count`
+    /// The maximum number of members to return. This is `COUNT count` in the syntax of `GEOSEARCHSTORE`.
     public var count: Int
-    /// `[ANY]`
+    /// Whether the search stops as soon as it has enough members, even if they are not the nearest. This is `[ANY]` in
+    /// the syntax of `GEOSEARCHSTORE`.
     public var any: Bool
-    /// `COUNT count [ANY]`
+    /// Creates the arguments `COUNT count [ANY]` of `GEOSEARCHSTORE`.
     public init(count: Int, any: Bool = false) {
       self.count = count
       self.any = any
@@ -288,17 +292,15 @@ public enum GEOSEARCHSTORE {
 extension KeyspaceReading where Self: ~Copyable {
   /// Returns how far apart two places are.
   ///
-  /// `GEODIST`, since Redis 3.2.0. Complexity: O(1).
+  /// This is the command `GEODIST`, available since Redis 3.2.0. Complexity: O(1).
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func geodist(
     _ key: some KeyspaceBytes, member1: some KeyspaceBytes, member2: some KeyspaceBytes, unit: GEODIST.Unit? = nil
-  )
-    throws(TernError) -> Double?
-  { try run(.geodist(key, member1: member1, member2: member2, unit: unit)) }
+  ) throws(TernError) -> Double? { try run(.geodist(key, member1: member1, member2: member2, unit: unit)) }
 
   /// Returns the geohashes of places.
   ///
-  /// `GEOHASH`, since Redis 3.2.0. Complexity: O(N) in the members asked for.
+  /// This is the command `GEOHASH`, available since Redis 3.2.0. Complexity: O(N) in the members asked for.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func geohash(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) throws(TernError) -> [Bytes?] {
     try run(.geohash(key, members: members))
@@ -306,7 +308,7 @@ extension KeyspaceReading where Self: ~Copyable {
 
   /// Returns the coordinates of places.
   ///
-  /// `GEOPOS`, since Redis 3.2.0. Complexity: O(N) in the members asked for.
+  /// This is the command `GEOPOS`, available since Redis 3.2.0. Complexity: O(N) in the members asked for.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func geopos(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) throws(TernError) -> [GeoCoordinates?] {
     try run(.geopos(key, members: members))
@@ -314,7 +316,8 @@ extension KeyspaceReading where Self: ~Copyable {
 
   /// Finds the places inside a circle or a box.
   ///
-  /// `GEOSEARCH`, since Redis 6.2.0. Complexity: O(N + M log M): N places in the area searched, M found.
+  /// This is the command `GEOSEARCH`, available since Redis 6.2.0. Complexity: O(N + M log M): N places in the area
+  /// searched, M found.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func geosearch(
     _ key: some KeyspaceBytes, from: GEOSEARCH.From, by: GEOSEARCH.By, order: GEOSEARCH.Order? = nil,
@@ -330,7 +333,7 @@ extension KeyspaceReading where Self: ~Copyable {
 extension KeyspaceWriting where Self: ~Copyable {
   /// Adds places to a geo index.
   ///
-  /// `GEOADD`, since Redis 3.2.0. Complexity: O(log N) a place.
+  /// This is the command `GEOADD`, available since Redis 3.2.0. Complexity: O(log N) a place.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func geoadd(
     _ key: some KeyspaceBytes, condition: GEOADD.Condition? = nil, change: Bool = false, data: [GEOADD.Data]
@@ -338,7 +341,8 @@ extension KeyspaceWriting where Self: ~Copyable {
 
   /// Keeps the places inside a circle or a box.
   ///
-  /// `GEOSEARCHSTORE`, since Redis 6.2.0. Complexity: O(N + M log M): N places in the area searched, M found.
+  /// This is the command `GEOSEARCHSTORE`, available since Redis 6.2.0. Complexity: O(N + M log M): N places in the
+  /// area searched, M found.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @_disfavoredOverload @discardableResult public func geosearchstore(
     destination: some KeyspaceBytes, source: some KeyspaceBytes, from: GEOSEARCHSTORE.From, by: GEOSEARCHSTORE.By,
@@ -352,25 +356,23 @@ extension KeyspaceWriting where Self: ~Copyable {
 }
 
 extension Leader {
-  /// Adds places to a geo index. `GEOADD`.
+  /// Adds places to a geo index. This is the command `GEOADD`.
   @discardableResult public func geoadd(
     _ key: some KeyspaceBytes, condition: GEOADD.Condition? = nil, change: Bool = false, data: [GEOADD.Data]
   ) async throws -> Int { try await run(.geoadd(key, condition: condition, change: change, data: data)) }
-  /// Returns how far apart two places are. `GEODIST`.
+  /// Returns how far apart two places are. This is the command `GEODIST`.
   public func geodist(
     _ key: some KeyspaceBytes, member1: some KeyspaceBytes, member2: some KeyspaceBytes, unit: GEODIST.Unit? = nil
-  )
-    async throws -> Double?
-  { try await run(.geodist(key, member1: member1, member2: member2, unit: unit)) }
-  /// Returns the geohashes of places. `GEOHASH`.
+  ) async throws -> Double? { try await run(.geodist(key, member1: member1, member2: member2, unit: unit)) }
+  /// Returns the geohashes of places. This is the command `GEOHASH`.
   public func geohash(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) async throws -> [Bytes?] {
     try await run(.geohash(key, members: members))
   }
-  /// Returns the coordinates of places. `GEOPOS`.
+  /// Returns the coordinates of places. This is the command `GEOPOS`.
   public func geopos(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) async throws -> [GeoCoordinates?] {
     try await run(.geopos(key, members: members))
   }
-  /// Finds the places inside a circle or a box. `GEOSEARCH`.
+  /// Finds the places inside a circle or a box. This is the command `GEOSEARCH`.
   public func geosearch(
     _ key: some KeyspaceBytes, from: GEOSEARCH.From, by: GEOSEARCH.By, order: GEOSEARCH.Order? = nil,
     countBlock: GEOSEARCH.CountBlock? = nil, withcoord: Bool = false, withdist: Bool = false, withhash: Bool = false
@@ -380,7 +382,7 @@ extension Leader {
         key, from: from, by: by, order: order, countBlock: countBlock, withcoord: withcoord, withdist: withdist,
         withhash: withhash))
   }
-  /// Keeps the places inside a circle or a box. `GEOSEARCHSTORE`.
+  /// Keeps the places inside a circle or a box. This is the command `GEOSEARCHSTORE`.
   @_disfavoredOverload @discardableResult public func geosearchstore(
     destination: some KeyspaceBytes, source: some KeyspaceBytes, from: GEOSEARCHSTORE.From, by: GEOSEARCHSTORE.By,
     order: GEOSEARCHSTORE.Order? = nil, countBlock: GEOSEARCHSTORE.CountBlock? = nil, storedist: Bool = false
@@ -393,39 +395,37 @@ extension Leader {
 }
 
 extension KeyspaceCommand {
-  /// Adds places to a geo index. `GEOADD`.
+  /// Adds places to a geo index. This is the command `GEOADD`.
   @_disfavoredOverload public static func geoadd(
     _ key: some KeyspaceBytes, condition: GEOADD.Condition? = nil, change: Bool = false, data: [GEOADD.Data]
   ) -> Self where Value == Int {
     Self(.init("GEOADD").value(key).part(condition).word("CH", if: change).parts(data)) { try $0.asInteger() }
   }
-  /// Returns how far apart two places are. `GEODIST`.
+  /// Returns how far apart two places are. This is the command `GEODIST`.
   @_disfavoredOverload public static func geodist(
     _ key: some KeyspaceBytes, member1: some KeyspaceBytes, member2: some KeyspaceBytes, unit: GEODIST.Unit? = nil
   ) -> Self where Value == Double? {
     Self(.init("GEODIST").value(key).value(member1).value(member2).part(unit)) { try $0.asOptionalDouble() }
   }
-  /// Returns the geohashes of places. `GEOHASH`.
+  /// Returns the geohashes of places. This is the command `GEOHASH`.
   @_disfavoredOverload public static func geohash(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) -> Self
   where Value == [Bytes?] { Self(.init("GEOHASH").value(key).values(members)) { try $0.asOptionalBytesArray() } }
-  /// Returns the coordinates of places. `GEOPOS`.
+  /// Returns the coordinates of places. This is the command `GEOPOS`.
   @_disfavoredOverload public static func geopos(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) -> Self
   where Value == [GeoCoordinates?] {
     Self(.init("GEOPOS").value(key).values(members)) { try $0.asOptionalCoordinatesArray() }
   }
-  /// Finds the places inside a circle or a box. `GEOSEARCH`.
+  /// Finds the places inside a circle or a box. This is the command `GEOSEARCH`.
   @_disfavoredOverload public static func geosearch(
     _ key: some KeyspaceBytes, from: GEOSEARCH.From, by: GEOSEARCH.By, order: GEOSEARCH.Order? = nil,
     countBlock: GEOSEARCH.CountBlock? = nil, withcoord: Bool = false, withdist: Bool = false, withhash: Bool = false
   ) -> Self where Value == [GeoMatch] {
     Self(
       .init("GEOSEARCH").value(key).part(from).part(by).part(order).part(countBlock).word("WITHCOORD", if: withcoord)
-        .word(
-          "WITHDIST", if: withdist
-        ).word("WITHHASH", if: withhash)
+        .word("WITHDIST", if: withdist).word("WITHHASH", if: withhash)
     ) { try $0.asGeoMatches(hasDistance: withdist, hasHash: withhash, hasCoordinates: withcoord) }
   }
-  /// Keeps the places inside a circle or a box. `GEOSEARCHSTORE`.
+  /// Keeps the places inside a circle or a box. This is the command `GEOSEARCHSTORE`.
   @_disfavoredOverload public static func geosearchstore(
     destination: some KeyspaceBytes, source: some KeyspaceBytes, from: GEOSEARCHSTORE.From, by: GEOSEARCHSTORE.By,
     order: GEOSEARCHSTORE.Order? = nil, countBlock: GEOSEARCHSTORE.CountBlock? = nil, storedist: Bool = false

@@ -1,26 +1,27 @@
 // Generated from the command table. To update it, run `swift run tern-generate`.
 
-/// Options of `GEORADIUS`.
+/// The types of the options that the command `GEORADIUS` takes.
 public enum GEORADIUS {
-  /// One of `M | KM | FT | MI`.
+  /// A choice between these options of `GEORADIUS`: `M | KM | FT | MI`.
   public enum Unit: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `M`
+    /// Measures distances in metres. This is `M` in the syntax of `GEORADIUS`.
     case m = "M"
-    /// `KM`
+    /// Measures distances in kilometres. This is `KM` in the syntax of `GEORADIUS`.
     case km = "KM"
-    /// `FT`
+    /// Measures distances in feet. This is `FT` in the syntax of `GEORADIUS`.
     case ft = "FT"
-    /// `MI`
+    /// Measures distances in miles. This is `MI` in the syntax of `GEORADIUS`.
     case mi = "MI"
   }
 
-  /// `COUNT count [ANY]`
+  /// Arguments that `GEORADIUS` takes together: `COUNT count [ANY]`.
   public struct CountBlock: KeyspaceRequestPart, Hashable, Sendable {
-    /// `COUNT count`
+    /// The maximum number of members to return. This is `COUNT count` in the syntax of `GEORADIUS`.
     public var count: Int
-    /// `[ANY]`
+    /// Whether the search stops as soon as it has enough members, even if they are not the nearest. This is `[ANY]` in
+    /// the syntax of `GEORADIUS`.
     public var any: Bool
-    /// `COUNT count [ANY]`
+    /// Creates the arguments `COUNT count [ANY]` of `GEORADIUS`.
     public init(count: Int, any: Bool = false) {
       self.count = count
       self.any = any
@@ -30,19 +31,20 @@ public enum GEORADIUS {
     }
   }
 
-  /// One of `ASC | DESC`.
+  /// A choice between these options of `GEORADIUS`: `ASC | DESC`.
   public enum Order: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `ASC`
+    /// Sorts the results in ascending order. This is `ASC` in the syntax of `GEORADIUS`.
     case asc = "ASC"
-    /// `DESC`
+    /// Sorts the results in descending order. This is `DESC` in the syntax of `GEORADIUS`.
     case desc = "DESC"
   }
 
-  /// One of `STORE storekey | STOREDIST storedistkey`.
+  /// A choice between these options of `GEORADIUS`: `STORE storekey | STOREDIST storedistkey`.
   public enum Store: KeyspaceRequestPart, Hashable, Sendable {
-    /// `STORE storekey`
+    /// Stores the members at this key, with their positions. This is `STORE storekey` in the syntax of `GEORADIUS`.
     case storekey(Bytes)
-    /// `STOREDIST storedistkey`
+    /// Stores the members at this key, with their distances as scores. This is `STOREDIST storedistkey` in the syntax
+    /// of `GEORADIUS`.
     case storedistkey(Bytes)
 
     package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
@@ -54,27 +56,28 @@ public enum GEORADIUS {
   }
 }
 
-/// Options of `GEORADIUS_RO`.
+/// The types of the options that the command `GEORADIUS_RO` takes.
 public enum GEORADIUSRO {
-  /// One of `M | KM | FT | MI`.
+  /// A choice between these options of `GEORADIUS_RO`: `M | KM | FT | MI`.
   public enum Unit: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `M`
+    /// Measures distances in metres. This is `M` in the syntax of `GEORADIUS_RO`.
     case m = "M"
-    /// `KM`
+    /// Measures distances in kilometres. This is `KM` in the syntax of `GEORADIUS_RO`.
     case km = "KM"
-    /// `FT`
+    /// Measures distances in feet. This is `FT` in the syntax of `GEORADIUS_RO`.
     case ft = "FT"
-    /// `MI`
+    /// Measures distances in miles. This is `MI` in the syntax of `GEORADIUS_RO`.
     case mi = "MI"
   }
 
-  /// `COUNT count [ANY]`
+  /// Arguments that `GEORADIUS_RO` takes together: `COUNT count [ANY]`.
   public struct CountBlock: KeyspaceRequestPart, Hashable, Sendable {
-    /// `COUNT count`
+    /// The maximum number of members to return. This is `COUNT count` in the syntax of `GEORADIUS_RO`.
     public var count: Int
-    /// `[ANY]`
+    /// Whether the search stops as soon as it has enough members, even if they are not the nearest. This is `[ANY]` in
+    /// the syntax of `GEORADIUS_RO`.
     public var any: Bool
-    /// `COUNT count [ANY]`
+    /// Creates the arguments `COUNT count [ANY]` of `GEORADIUS_RO`.
     public init(count: Int, any: Bool = false) {
       self.count = count
       self.any = any
@@ -84,36 +87,37 @@ public enum GEORADIUSRO {
     }
   }
 
-  /// One of `ASC | DESC`.
+  /// A choice between these options of `GEORADIUS_RO`: `ASC | DESC`.
   public enum Order: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `ASC`
+    /// Sorts the results in ascending order. This is `ASC` in the syntax of `GEORADIUS_RO`.
     case asc = "ASC"
-    /// `DESC`
+    /// Sorts the results in descending order. This is `DESC` in the syntax of `GEORADIUS_RO`.
     case desc = "DESC"
   }
 }
 
-/// Options of `GEORADIUSBYMEMBER`.
+/// The types of the options that the command `GEORADIUSBYMEMBER` takes.
 public enum GEORADIUSBYMEMBER {
-  /// One of `M | KM | FT | MI`.
+  /// A choice between these options of `GEORADIUSBYMEMBER`: `M | KM | FT | MI`.
   public enum Unit: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `M`
+    /// Measures distances in metres. This is `M` in the syntax of `GEORADIUSBYMEMBER`.
     case m = "M"
-    /// `KM`
+    /// Measures distances in kilometres. This is `KM` in the syntax of `GEORADIUSBYMEMBER`.
     case km = "KM"
-    /// `FT`
+    /// Measures distances in feet. This is `FT` in the syntax of `GEORADIUSBYMEMBER`.
     case ft = "FT"
-    /// `MI`
+    /// Measures distances in miles. This is `MI` in the syntax of `GEORADIUSBYMEMBER`.
     case mi = "MI"
   }
 
-  /// `COUNT count [ANY]`
+  /// Arguments that `GEORADIUSBYMEMBER` takes together: `COUNT count [ANY]`.
   public struct CountBlock: KeyspaceRequestPart, Hashable, Sendable {
-    /// `COUNT count`
+    /// The maximum number of members to return. This is `COUNT count` in the syntax of `GEORADIUSBYMEMBER`.
     public var count: Int
-    /// `[ANY]`
+    /// Whether the search stops as soon as it has enough members, even if they are not the nearest. This is `[ANY]` in
+    /// the syntax of `GEORADIUSBYMEMBER`.
     public var any: Bool
-    /// `COUNT count [ANY]`
+    /// Creates the arguments `COUNT count [ANY]` of `GEORADIUSBYMEMBER`.
     public init(count: Int, any: Bool = false) {
       self.count = count
       self.any = any
@@ -123,19 +127,21 @@ public enum GEORADIUSBYMEMBER {
     }
   }
 
-  /// One of `ASC | DESC`.
+  /// A choice between these options of `GEORADIUSBYMEMBER`: `ASC | DESC`.
   public enum Order: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `ASC`
+    /// Sorts the results in ascending order. This is `ASC` in the syntax of `GEORADIUSBYMEMBER`.
     case asc = "ASC"
-    /// `DESC`
+    /// Sorts the results in descending order. This is `DESC` in the syntax of `GEORADIUSBYMEMBER`.
     case desc = "DESC"
   }
 
-  /// One of `STORE storekey | STOREDIST storedistkey`.
+  /// A choice between these options of `GEORADIUSBYMEMBER`: `STORE storekey | STOREDIST storedistkey`.
   public enum Store: KeyspaceRequestPart, Hashable, Sendable {
-    /// `STORE storekey`
+    /// Stores the members at this key, with their positions. This is `STORE storekey` in the syntax of
+    /// `GEORADIUSBYMEMBER`.
     case storekey(Bytes)
-    /// `STOREDIST storedistkey`
+    /// Stores the members at this key, with their distances as scores. This is `STOREDIST storedistkey` in the syntax
+    /// of `GEORADIUSBYMEMBER`.
     case storedistkey(Bytes)
 
     package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
@@ -147,27 +153,28 @@ public enum GEORADIUSBYMEMBER {
   }
 }
 
-/// Options of `GEORADIUSBYMEMBER_RO`.
+/// The types of the options that the command `GEORADIUSBYMEMBER_RO` takes.
 public enum GEORADIUSBYMEMBERRO {
-  /// One of `M | KM | FT | MI`.
+  /// A choice between these options of `GEORADIUSBYMEMBER_RO`: `M | KM | FT | MI`.
   public enum Unit: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `M`
+    /// Measures distances in metres. This is `M` in the syntax of `GEORADIUSBYMEMBER_RO`.
     case m = "M"
-    /// `KM`
+    /// Measures distances in kilometres. This is `KM` in the syntax of `GEORADIUSBYMEMBER_RO`.
     case km = "KM"
-    /// `FT`
+    /// Measures distances in feet. This is `FT` in the syntax of `GEORADIUSBYMEMBER_RO`.
     case ft = "FT"
-    /// `MI`
+    /// Measures distances in miles. This is `MI` in the syntax of `GEORADIUSBYMEMBER_RO`.
     case mi = "MI"
   }
 
-  /// `COUNT count [ANY]`
+  /// Arguments that `GEORADIUSBYMEMBER_RO` takes together: `COUNT count [ANY]`.
   public struct CountBlock: KeyspaceRequestPart, Hashable, Sendable {
-    /// `COUNT count`
+    /// The maximum number of members to return. This is `COUNT count` in the syntax of `GEORADIUSBYMEMBER_RO`.
     public var count: Int
-    /// `[ANY]`
+    /// Whether the search stops as soon as it has enough members, even if they are not the nearest. This is `[ANY]` in
+    /// the syntax of `GEORADIUSBYMEMBER_RO`.
     public var any: Bool
-    /// `COUNT count [ANY]`
+    /// Creates the arguments `COUNT count [ANY]` of `GEORADIUSBYMEMBER_RO`.
     public init(count: Int, any: Bool = false) {
       self.count = count
       self.any = any
@@ -177,11 +184,11 @@ public enum GEORADIUSBYMEMBERRO {
     }
   }
 
-  /// One of `ASC | DESC`.
+  /// A choice between these options of `GEORADIUSBYMEMBER_RO`: `ASC | DESC`.
   public enum Order: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `ASC`
+    /// Sorts the results in ascending order. This is `ASC` in the syntax of `GEORADIUSBYMEMBER_RO`.
     case asc = "ASC"
-    /// `DESC`
+    /// Sorts the results in descending order. This is `DESC` in the syntax of `GEORADIUSBYMEMBER_RO`.
     case desc = "DESC"
   }
 }
@@ -189,32 +196,31 @@ public enum GEORADIUSBYMEMBERRO {
 extension KeyspaceReading where Self: ~Copyable {
   /// Finds the places around a point.
   ///
-  /// `GEORADIUS_RO`, since Redis 3.2.10. Complexity: O(N + M log M): N places in the area searched, M found.
-  /// Deprecated since 6.2.0: `GEOSEARCH`, `BYRADIUS`.
+  /// This is the command `GEORADIUS_RO`, available since Redis 3.2.10. Complexity: O(N + M log M): N places in the area
+  /// searched, M found.
+  /// Deprecated since 6.2.0, and replaced by `GEOSEARCH`, `BYRADIUS`.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func georadiusRo(
     _ key: some KeyspaceBytes, longitude: Double, latitude: Double, radius: Double, unit: GEORADIUSRO.Unit,
-    withcoord: Bool = false,
-    withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUSRO.CountBlock? = nil,
+    withcoord: Bool = false, withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUSRO.CountBlock? = nil,
     order: GEORADIUSRO.Order? = nil
   ) throws(TernError) -> [GeoMatch] {
     try run(
       .georadiusRo(
         key, longitude: longitude, latitude: latitude, radius: radius, unit: unit, withcoord: withcoord,
-        withdist: withdist,
-        withhash: withhash, countBlock: countBlock, order: order))
+        withdist: withdist, withhash: withhash, countBlock: countBlock, order: order))
   }
 
   /// Finds the places around a place.
   ///
-  /// `GEORADIUSBYMEMBER_RO`, since Redis 3.2.10. Complexity: O(N + M log M): N places in the area searched, M found.
-  /// Deprecated since 6.2.0: `GEOSEARCH`, `FROMMEMBER` and `BYRADIUS`.
+  /// This is the command `GEORADIUSBYMEMBER_RO`, available since Redis 3.2.10. Complexity: O(N + M log M): N places in
+  /// the area searched, M found.
+  /// Deprecated since 6.2.0, and replaced by `GEOSEARCH`, `FROMMEMBER` and `BYRADIUS`.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func georadiusbymemberRo(
     _ key: some KeyspaceBytes, member: some KeyspaceBytes, radius: Double, unit: GEORADIUSBYMEMBERRO.Unit,
-    withcoord: Bool = false,
-    withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUSBYMEMBERRO.CountBlock? = nil,
-    order: GEORADIUSBYMEMBERRO.Order? = nil
+    withcoord: Bool = false, withdist: Bool = false, withhash: Bool = false,
+    countBlock: GEORADIUSBYMEMBERRO.CountBlock? = nil, order: GEORADIUSBYMEMBERRO.Order? = nil
   ) throws(TernError) -> [GeoMatch] {
     try run(
       .georadiusbymemberRo(
@@ -226,33 +232,31 @@ extension KeyspaceReading where Self: ~Copyable {
 extension KeyspaceWriting where Self: ~Copyable {
   /// Finds the places around a point, and may keep them.
   ///
-  /// `GEORADIUS`, since Redis 3.2.0. Complexity: O(N + M log M): N places in the area searched, M found.
-  /// Deprecated since 6.2.0: `GEOSEARCH` or `GEOSEARCHSTORE`, `BYRADIUS`.
+  /// This is the command `GEORADIUS`, available since Redis 3.2.0. Complexity: O(N + M log M): N places in the area
+  /// searched, M found.
+  /// Deprecated since 6.2.0, and replaced by `GEOSEARCH` or `GEOSEARCHSTORE`, `BYRADIUS`.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @_disfavoredOverload @discardableResult public func georadius(
     _ key: some KeyspaceBytes, longitude: Double, latitude: Double, radius: Double, unit: GEORADIUS.Unit,
-    withcoord: Bool = false,
-    withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUS.CountBlock? = nil,
-    order: GEORADIUS.Order? = nil,
-    store: GEORADIUS.Store? = nil
+    withcoord: Bool = false, withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUS.CountBlock? = nil,
+    order: GEORADIUS.Order? = nil, store: GEORADIUS.Store? = nil
   ) throws(TernError) -> FoundOrStored<GeoMatch> {
     try run(
       .georadius(
         key, longitude: longitude, latitude: latitude, radius: radius, unit: unit, withcoord: withcoord,
-        withdist: withdist,
-        withhash: withhash, countBlock: countBlock, order: order, store: store))
+        withdist: withdist, withhash: withhash, countBlock: countBlock, order: order, store: store))
   }
 
   /// Finds the places around a place, and may keep them.
   ///
-  /// `GEORADIUSBYMEMBER`, since Redis 3.2.0. Complexity: O(N + M log M): N places in the area searched, M found.
-  /// Deprecated since 6.2.0: `GEOSEARCH` or `GEOSEARCHSTORE`, `FROMMEMBER` and `BYRADIUS`.
+  /// This is the command `GEORADIUSBYMEMBER`, available since Redis 3.2.0. Complexity: O(N + M log M): N places in the
+  /// area searched, M found.
+  /// Deprecated since 6.2.0, and replaced by `GEOSEARCH` or `GEOSEARCHSTORE`, `FROMMEMBER` and `BYRADIUS`.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @_disfavoredOverload @discardableResult public func georadiusbymember(
     _ key: some KeyspaceBytes, member: some KeyspaceBytes, radius: Double, unit: GEORADIUSBYMEMBER.Unit,
-    withcoord: Bool = false,
-    withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUSBYMEMBER.CountBlock? = nil,
-    order: GEORADIUSBYMEMBER.Order? = nil,
+    withcoord: Bool = false, withdist: Bool = false, withhash: Bool = false,
+    countBlock: GEORADIUSBYMEMBER.CountBlock? = nil, order: GEORADIUSBYMEMBER.Order? = nil,
     store: GEORADIUSBYMEMBER.Store? = nil
   ) throws(TernError) -> FoundOrStored<GeoMatch> {
     try run(
@@ -263,39 +267,33 @@ extension KeyspaceWriting where Self: ~Copyable {
 }
 
 extension Leader {
-  /// Finds the places around a point, and may keep them. `GEORADIUS`.
+  /// Finds the places around a point, and may keep them. This is the command `GEORADIUS`.
   @_disfavoredOverload @discardableResult public func georadius(
     _ key: some KeyspaceBytes, longitude: Double, latitude: Double, radius: Double, unit: GEORADIUS.Unit,
-    withcoord: Bool = false,
-    withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUS.CountBlock? = nil,
-    order: GEORADIUS.Order? = nil,
-    store: GEORADIUS.Store? = nil
+    withcoord: Bool = false, withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUS.CountBlock? = nil,
+    order: GEORADIUS.Order? = nil, store: GEORADIUS.Store? = nil
   ) async throws -> FoundOrStored<GeoMatch> {
     try await run(
       .georadius(
         key, longitude: longitude, latitude: latitude, radius: radius, unit: unit, withcoord: withcoord,
-        withdist: withdist,
-        withhash: withhash, countBlock: countBlock, order: order, store: store))
+        withdist: withdist, withhash: withhash, countBlock: countBlock, order: order, store: store))
   }
-  /// Finds the places around a point. `GEORADIUS_RO`.
+  /// Finds the places around a point. This is the command `GEORADIUS_RO`.
   public func georadiusRo(
     _ key: some KeyspaceBytes, longitude: Double, latitude: Double, radius: Double, unit: GEORADIUSRO.Unit,
-    withcoord: Bool = false,
-    withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUSRO.CountBlock? = nil,
+    withcoord: Bool = false, withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUSRO.CountBlock? = nil,
     order: GEORADIUSRO.Order? = nil
   ) async throws -> [GeoMatch] {
     try await run(
       .georadiusRo(
         key, longitude: longitude, latitude: latitude, radius: radius, unit: unit, withcoord: withcoord,
-        withdist: withdist,
-        withhash: withhash, countBlock: countBlock, order: order))
+        withdist: withdist, withhash: withhash, countBlock: countBlock, order: order))
   }
-  /// Finds the places around a place, and may keep them. `GEORADIUSBYMEMBER`.
+  /// Finds the places around a place, and may keep them. This is the command `GEORADIUSBYMEMBER`.
   @_disfavoredOverload @discardableResult public func georadiusbymember(
     _ key: some KeyspaceBytes, member: some KeyspaceBytes, radius: Double, unit: GEORADIUSBYMEMBER.Unit,
-    withcoord: Bool = false,
-    withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUSBYMEMBER.CountBlock? = nil,
-    order: GEORADIUSBYMEMBER.Order? = nil,
+    withcoord: Bool = false, withdist: Bool = false, withhash: Bool = false,
+    countBlock: GEORADIUSBYMEMBER.CountBlock? = nil, order: GEORADIUSBYMEMBER.Order? = nil,
     store: GEORADIUSBYMEMBER.Store? = nil
   ) async throws -> FoundOrStored<GeoMatch> {
     try await run(
@@ -303,12 +301,11 @@ extension Leader {
         key, member: member, radius: radius, unit: unit, withcoord: withcoord, withdist: withdist, withhash: withhash,
         countBlock: countBlock, order: order, store: store))
   }
-  /// Finds the places around a place. `GEORADIUSBYMEMBER_RO`.
+  /// Finds the places around a place. This is the command `GEORADIUSBYMEMBER_RO`.
   public func georadiusbymemberRo(
     _ key: some KeyspaceBytes, member: some KeyspaceBytes, radius: Double, unit: GEORADIUSBYMEMBERRO.Unit,
-    withcoord: Bool = false,
-    withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUSBYMEMBERRO.CountBlock? = nil,
-    order: GEORADIUSBYMEMBERRO.Order? = nil
+    withcoord: Bool = false, withdist: Bool = false, withhash: Bool = false,
+    countBlock: GEORADIUSBYMEMBERRO.CountBlock? = nil, order: GEORADIUSBYMEMBERRO.Order? = nil
   ) async throws -> [GeoMatch] {
     try await run(
       .georadiusbymemberRo(
@@ -318,64 +315,51 @@ extension Leader {
 }
 
 extension KeyspaceCommand {
-  /// Finds the places around a point, and may keep them. `GEORADIUS`.
+  /// Finds the places around a point, and may keep them. This is the command `GEORADIUS`.
   @_disfavoredOverload public static func georadius(
     _ key: some KeyspaceBytes, longitude: Double, latitude: Double, radius: Double, unit: GEORADIUS.Unit,
-    withcoord: Bool = false,
-    withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUS.CountBlock? = nil,
-    order: GEORADIUS.Order? = nil,
-    store: GEORADIUS.Store? = nil
+    withcoord: Bool = false, withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUS.CountBlock? = nil,
+    order: GEORADIUS.Order? = nil, store: GEORADIUS.Store? = nil
   ) -> Self where Value == FoundOrStored<GeoMatch> {
     Self(
       .init("GEORADIUS").value(key).value(longitude).value(latitude).value(radius).part(unit).word(
         "WITHCOORD", if: withcoord
-      ).word(
-        "WITHDIST", if: withdist
-      ).word("WITHHASH", if: withhash).part(countBlock).part(order).part(store)
+      ).word("WITHDIST", if: withdist).word("WITHHASH", if: withhash).part(countBlock).part(order).part(store)
     ) { try $0.asStoredGeoMatches(hasDistance: withdist, hasHash: withhash, hasCoordinates: withcoord) }
   }
-  /// Finds the places around a point. `GEORADIUS_RO`.
+  /// Finds the places around a point. This is the command `GEORADIUS_RO`.
   @_disfavoredOverload public static func georadiusRo(
     _ key: some KeyspaceBytes, longitude: Double, latitude: Double, radius: Double, unit: GEORADIUSRO.Unit,
-    withcoord: Bool = false,
-    withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUSRO.CountBlock? = nil,
+    withcoord: Bool = false, withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUSRO.CountBlock? = nil,
     order: GEORADIUSRO.Order? = nil
   ) -> Self where Value == [GeoMatch] {
     Self(
       .init("GEORADIUS_RO").value(key).value(longitude).value(latitude).value(radius).part(unit).word(
         "WITHCOORD", if: withcoord
-      ).word(
-        "WITHDIST", if: withdist
-      ).word("WITHHASH", if: withhash).part(countBlock).part(order)
+      ).word("WITHDIST", if: withdist).word("WITHHASH", if: withhash).part(countBlock).part(order)
     ) { try $0.asGeoMatches(hasDistance: withdist, hasHash: withhash, hasCoordinates: withcoord) }
   }
-  /// Finds the places around a place, and may keep them. `GEORADIUSBYMEMBER`.
+  /// Finds the places around a place, and may keep them. This is the command `GEORADIUSBYMEMBER`.
   @_disfavoredOverload public static func georadiusbymember(
     _ key: some KeyspaceBytes, member: some KeyspaceBytes, radius: Double, unit: GEORADIUSBYMEMBER.Unit,
-    withcoord: Bool = false,
-    withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUSBYMEMBER.CountBlock? = nil,
-    order: GEORADIUSBYMEMBER.Order? = nil,
+    withcoord: Bool = false, withdist: Bool = false, withhash: Bool = false,
+    countBlock: GEORADIUSBYMEMBER.CountBlock? = nil, order: GEORADIUSBYMEMBER.Order? = nil,
     store: GEORADIUSBYMEMBER.Store? = nil
   ) -> Self where Value == FoundOrStored<GeoMatch> {
     Self(
       .init("GEORADIUSBYMEMBER").value(key).value(member).value(radius).part(unit).word("WITHCOORD", if: withcoord)
-        .word(
-          "WITHDIST", if: withdist
-        ).word("WITHHASH", if: withhash).part(countBlock).part(order).part(store)
+        .word("WITHDIST", if: withdist).word("WITHHASH", if: withhash).part(countBlock).part(order).part(store)
     ) { try $0.asStoredGeoMatches(hasDistance: withdist, hasHash: withhash, hasCoordinates: withcoord) }
   }
-  /// Finds the places around a place. `GEORADIUSBYMEMBER_RO`.
+  /// Finds the places around a place. This is the command `GEORADIUSBYMEMBER_RO`.
   @_disfavoredOverload public static func georadiusbymemberRo(
     _ key: some KeyspaceBytes, member: some KeyspaceBytes, radius: Double, unit: GEORADIUSBYMEMBERRO.Unit,
-    withcoord: Bool = false,
-    withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUSBYMEMBERRO.CountBlock? = nil,
-    order: GEORADIUSBYMEMBERRO.Order? = nil
+    withcoord: Bool = false, withdist: Bool = false, withhash: Bool = false,
+    countBlock: GEORADIUSBYMEMBERRO.CountBlock? = nil, order: GEORADIUSBYMEMBERRO.Order? = nil
   ) -> Self where Value == [GeoMatch] {
     Self(
       .init("GEORADIUSBYMEMBER_RO").value(key).value(member).value(radius).part(unit).word("WITHCOORD", if: withcoord)
-        .word(
-          "WITHDIST", if: withdist
-        ).word("WITHHASH", if: withhash).part(countBlock).part(order)
+        .word("WITHDIST", if: withdist).word("WITHHASH", if: withhash).part(countBlock).part(order)
     ) { try $0.asGeoMatches(hasDistance: withdist, hasHash: withhash, hasCoordinates: withcoord) }
   }
 }

@@ -6,62 +6,70 @@
   public import Foundation
 #endif
 
-/// Options of `HEXPIRE`.
+/// The types of the options that the command `HEXPIRE` takes.
 public enum HEXPIRE {
-  /// One of `NX | XX | GT | LT`.
+  /// A choice between these options of `HEXPIRE`: `NX | XX | GT | LT`.
   public enum Condition: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `NX`
+    /// Sets the expiry only if there is none yet. This is `NX` in the syntax of `HEXPIRE`.
     case nx = "NX"
-    /// `XX`
+    /// Sets the expiry only if there already is an expiry. This is `XX` in the syntax of `HEXPIRE`.
     case xx = "XX"
-    /// `GT`
+    /// Sets the expiry only if it is later than the current expiry. No expiry counts as the latest. This is `GT` in the
+    /// syntax of `HEXPIRE`.
     case gt = "GT"
-    /// `LT`
+    /// Sets the expiry only if it is earlier than the current expiry. No expiry counts as the latest. This is `LT` in
+    /// the syntax of `HEXPIRE`.
     case lt = "LT"
   }
 }
 
-/// Options of `HEXPIREAT`.
+/// The types of the options that the command `HEXPIREAT` takes.
 public enum HEXPIREAT {
-  /// One of `NX | XX | GT | LT`.
+  /// A choice between these options of `HEXPIREAT`: `NX | XX | GT | LT`.
   public enum Condition: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `NX`
+    /// Sets the expiry only if there is none yet. This is `NX` in the syntax of `HEXPIREAT`.
     case nx = "NX"
-    /// `XX`
+    /// Sets the expiry only if there already is an expiry. This is `XX` in the syntax of `HEXPIREAT`.
     case xx = "XX"
-    /// `GT`
+    /// Sets the expiry only if it is later than the current expiry. No expiry counts as the latest. This is `GT` in the
+    /// syntax of `HEXPIREAT`.
     case gt = "GT"
-    /// `LT`
+    /// Sets the expiry only if it is earlier than the current expiry. No expiry counts as the latest. This is `LT` in
+    /// the syntax of `HEXPIREAT`.
     case lt = "LT"
   }
 }
 
-/// Options of `HPEXPIRE`.
+/// The types of the options that the command `HPEXPIRE` takes.
 public enum HPEXPIRE {
-  /// One of `NX | XX | GT | LT`.
+  /// A choice between these options of `HPEXPIRE`: `NX | XX | GT | LT`.
   public enum Condition: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `NX`
+    /// Sets the expiry only if there is none yet. This is `NX` in the syntax of `HPEXPIRE`.
     case nx = "NX"
-    /// `XX`
+    /// Sets the expiry only if there already is an expiry. This is `XX` in the syntax of `HPEXPIRE`.
     case xx = "XX"
-    /// `GT`
+    /// Sets the expiry only if it is later than the current expiry. No expiry counts as the latest. This is `GT` in the
+    /// syntax of `HPEXPIRE`.
     case gt = "GT"
-    /// `LT`
+    /// Sets the expiry only if it is earlier than the current expiry. No expiry counts as the latest. This is `LT` in
+    /// the syntax of `HPEXPIRE`.
     case lt = "LT"
   }
 }
 
-/// Options of `HPEXPIREAT`.
+/// The types of the options that the command `HPEXPIREAT` takes.
 public enum HPEXPIREAT {
-  /// One of `NX | XX | GT | LT`.
+  /// A choice between these options of `HPEXPIREAT`: `NX | XX | GT | LT`.
   public enum Condition: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `NX`
+    /// Sets the expiry only if there is none yet. This is `NX` in the syntax of `HPEXPIREAT`.
     case nx = "NX"
-    /// `XX`
+    /// Sets the expiry only if there already is an expiry. This is `XX` in the syntax of `HPEXPIREAT`.
     case xx = "XX"
-    /// `GT`
+    /// Sets the expiry only if it is later than the current expiry. No expiry counts as the latest. This is `GT` in the
+    /// syntax of `HPEXPIREAT`.
     case gt = "GT"
-    /// `LT`
+    /// Sets the expiry only if it is earlier than the current expiry. No expiry counts as the latest. This is `LT` in
+    /// the syntax of `HPEXPIREAT`.
     case lt = "LT"
   }
 }
@@ -69,7 +77,7 @@ public enum HPEXPIREAT {
 extension KeyspaceReading where Self: ~Copyable {
   /// Returns when fields of a hash expire, in seconds.
   ///
-  /// `HEXPIRETIME`, since Redis 7.4.0. Complexity: O(N) in the fields given.
+  /// This is the command `HEXPIRETIME`, available since Redis 7.4.0. Complexity: O(N) in the fields given.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func hexpiretime(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) throws(TernError) -> [Int] {
     try run(.hexpiretime(key, fields: fields))
@@ -77,7 +85,7 @@ extension KeyspaceReading where Self: ~Copyable {
 
   /// Returns when fields of a hash expire, in milliseconds.
   ///
-  /// `HPEXPIRETIME`, since Redis 7.4.0. Complexity: O(N) in the fields given.
+  /// This is the command `HPEXPIRETIME`, available since Redis 7.4.0. Complexity: O(N) in the fields given.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func hpexpiretime(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) throws(TernError) -> [Int] {
     try run(.hpexpiretime(key, fields: fields))
@@ -85,7 +93,7 @@ extension KeyspaceReading where Self: ~Copyable {
 
   /// Returns the milliseconds until fields of a hash expire.
   ///
-  /// `HPTTL`, since Redis 7.4.0. Complexity: O(N) in the fields given.
+  /// This is the command `HPTTL`, available since Redis 7.4.0. Complexity: O(N) in the fields given.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func hpttl(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) throws(TernError) -> [Int] {
     try run(.hpttl(key, fields: fields))
@@ -93,7 +101,7 @@ extension KeyspaceReading where Self: ~Copyable {
 
   /// Returns the seconds until fields of a hash expire.
   ///
-  /// `HTTL`, since Redis 7.4.0. Complexity: O(N) in the fields given.
+  /// This is the command `HTTL`, available since Redis 7.4.0. Complexity: O(N) in the fields given.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func httl(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) throws(TernError) -> [Int] {
     try run(.httl(key, fields: fields))
@@ -103,7 +111,7 @@ extension KeyspaceReading where Self: ~Copyable {
 extension KeyspaceWriting where Self: ~Copyable {
   /// Lets fields of a hash expire after some seconds.
   ///
-  /// `HEXPIRE`, since Redis 7.4.0. Complexity: O(N) in the fields given.
+  /// This is the command `HEXPIRE`, available since Redis 7.4.0. Complexity: O(N) in the fields given.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func hexpire(
     _ key: some KeyspaceBytes, seconds: Int, condition: HEXPIRE.Condition? = nil, fields: [some KeyspaceBytes]
@@ -111,7 +119,7 @@ extension KeyspaceWriting where Self: ~Copyable {
 
   /// Lets fields of a hash expire at a time in seconds.
   ///
-  /// `HEXPIREAT`, since Redis 7.4.0. Complexity: O(N) in the fields given.
+  /// This is the command `HEXPIREAT`, available since Redis 7.4.0. Complexity: O(N) in the fields given.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func hexpireat(
     _ key: some KeyspaceBytes, unixTimeSeconds: Date, condition: HEXPIREAT.Condition? = nil,
@@ -122,17 +130,15 @@ extension KeyspaceWriting where Self: ~Copyable {
 
   /// Removes the expiry of fields of a hash.
   ///
-  /// `HPERSIST`, since Redis 7.4.0. Complexity: O(N) in the fields given.
+  /// This is the command `HPERSIST`, available since Redis 7.4.0. Complexity: O(N) in the fields given.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func hpersist(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) throws(TernError)
     -> [Int]
-  {
-    try run(.hpersist(key, fields: fields))
-  }
+  { try run(.hpersist(key, fields: fields)) }
 
   /// Lets fields of a hash expire after some milliseconds.
   ///
-  /// `HPEXPIRE`, since Redis 7.4.0. Complexity: O(N) in the fields given.
+  /// This is the command `HPEXPIRE`, available since Redis 7.4.0. Complexity: O(N) in the fields given.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func hpexpire(
     _ key: some KeyspaceBytes, milliseconds: Int, condition: HPEXPIRE.Condition? = nil, fields: [some KeyspaceBytes]
@@ -142,7 +148,7 @@ extension KeyspaceWriting where Self: ~Copyable {
 
   /// Lets fields of a hash expire at a time in milliseconds.
   ///
-  /// `HPEXPIREAT`, since Redis 7.4.0. Complexity: O(N) in the fields given.
+  /// This is the command `HPEXPIREAT`, available since Redis 7.4.0. Complexity: O(N) in the fields given.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func hpexpireat(
     _ key: some KeyspaceBytes, unixTimeMilliseconds: Date, condition: HPEXPIREAT.Condition? = nil,
@@ -153,64 +159,60 @@ extension KeyspaceWriting where Self: ~Copyable {
 }
 
 extension Leader {
-  /// Lets fields of a hash expire after some seconds. `HEXPIRE`.
+  /// Lets fields of a hash expire after some seconds. This is the command `HEXPIRE`.
   @discardableResult public func hexpire(
     _ key: some KeyspaceBytes, seconds: Int, condition: HEXPIRE.Condition? = nil, fields: [some KeyspaceBytes]
   ) async throws -> [Int] { try await run(.hexpire(key, seconds: seconds, condition: condition, fields: fields)) }
-  /// Lets fields of a hash expire at a time in seconds. `HEXPIREAT`.
+  /// Lets fields of a hash expire at a time in seconds. This is the command `HEXPIREAT`.
   @discardableResult public func hexpireat(
     _ key: some KeyspaceBytes, unixTimeSeconds: Date, condition: HEXPIREAT.Condition? = nil,
     fields: [some KeyspaceBytes]
   ) async throws -> [Int] {
     try await run(.hexpireat(key, unixTimeSeconds: unixTimeSeconds, condition: condition, fields: fields))
   }
-  /// Returns when fields of a hash expire, in seconds. `HEXPIRETIME`.
+  /// Returns when fields of a hash expire, in seconds. This is the command `HEXPIRETIME`.
   public func hexpiretime(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) async throws -> [Int] {
     try await run(.hexpiretime(key, fields: fields))
   }
-  /// Removes the expiry of fields of a hash. `HPERSIST`.
+  /// Removes the expiry of fields of a hash. This is the command `HPERSIST`.
   @discardableResult public func hpersist(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) async throws -> [Int]
-  {
-    try await run(.hpersist(key, fields: fields))
-  }
-  /// Lets fields of a hash expire after some milliseconds. `HPEXPIRE`.
+  { try await run(.hpersist(key, fields: fields)) }
+  /// Lets fields of a hash expire after some milliseconds. This is the command `HPEXPIRE`.
   @discardableResult public func hpexpire(
     _ key: some KeyspaceBytes, milliseconds: Int, condition: HPEXPIRE.Condition? = nil, fields: [some KeyspaceBytes]
   ) async throws -> [Int] {
     try await run(.hpexpire(key, milliseconds: milliseconds, condition: condition, fields: fields))
   }
-  /// Lets fields of a hash expire at a time in milliseconds. `HPEXPIREAT`.
+  /// Lets fields of a hash expire at a time in milliseconds. This is the command `HPEXPIREAT`.
   @discardableResult public func hpexpireat(
     _ key: some KeyspaceBytes, unixTimeMilliseconds: Date, condition: HPEXPIREAT.Condition? = nil,
     fields: [some KeyspaceBytes]
   ) async throws -> [Int] {
     try await run(.hpexpireat(key, unixTimeMilliseconds: unixTimeMilliseconds, condition: condition, fields: fields))
   }
-  /// Returns when fields of a hash expire, in milliseconds. `HPEXPIRETIME`.
+  /// Returns when fields of a hash expire, in milliseconds. This is the command `HPEXPIRETIME`.
   public func hpexpiretime(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) async throws -> [Int] {
     try await run(.hpexpiretime(key, fields: fields))
   }
-  /// Returns the milliseconds until fields of a hash expire. `HPTTL`.
+  /// Returns the milliseconds until fields of a hash expire. This is the command `HPTTL`.
   public func hpttl(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) async throws -> [Int] {
     try await run(.hpttl(key, fields: fields))
   }
-  /// Returns the seconds until fields of a hash expire. `HTTL`.
+  /// Returns the seconds until fields of a hash expire. This is the command `HTTL`.
   public func httl(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) async throws -> [Int] {
     try await run(.httl(key, fields: fields))
   }
 }
 
 extension KeyspaceCommand {
-  /// Lets fields of a hash expire after some seconds. `HEXPIRE`.
+  /// Lets fields of a hash expire after some seconds. This is the command `HEXPIRE`.
   @_disfavoredOverload public static func hexpire(
     _ key: some KeyspaceBytes, seconds: Int, condition: HEXPIRE.Condition? = nil, fields: [some KeyspaceBytes]
   ) -> Self where Value == [Int] {
     Self(.init("HEXPIRE").value(key).value(seconds).part(condition).value(fields.count, after: "FIELDS").values(fields))
-    {
-      try $0.asIntegerArray()
-    }
+    { try $0.asIntegerArray() }
   }
-  /// Lets fields of a hash expire at a time in seconds. `HEXPIREAT`.
+  /// Lets fields of a hash expire at a time in seconds. This is the command `HEXPIREAT`.
   @_disfavoredOverload public static func hexpireat(
     _ key: some KeyspaceBytes, unixTimeSeconds: Date, condition: HEXPIREAT.Condition? = nil,
     fields: [some KeyspaceBytes]
@@ -218,34 +220,31 @@ extension KeyspaceCommand {
     Self(
       .init("HEXPIREAT").value(key).time(unixTimeSeconds, inMilliseconds: false).part(condition).value(
         fields.count, after: "FIELDS"
-      )
-      .values(fields)
+      ).values(fields)
     ) { try $0.asIntegerArray() }
   }
-  /// Returns when fields of a hash expire, in seconds. `HEXPIRETIME`.
+  /// Returns when fields of a hash expire, in seconds. This is the command `HEXPIRETIME`.
   @_disfavoredOverload public static func hexpiretime(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) -> Self
   where Value == [Int] {
     Self(.init("HEXPIRETIME").value(key).value(fields.count, after: "FIELDS").values(fields)) {
       try $0.asIntegerArray()
     }
   }
-  /// Removes the expiry of fields of a hash. `HPERSIST`.
+  /// Removes the expiry of fields of a hash. This is the command `HPERSIST`.
   @_disfavoredOverload public static func hpersist(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) -> Self
   where Value == [Int] {
     Self(.init("HPERSIST").value(key).value(fields.count, after: "FIELDS").values(fields)) { try $0.asIntegerArray() }
   }
-  /// Lets fields of a hash expire after some milliseconds. `HPEXPIRE`.
+  /// Lets fields of a hash expire after some milliseconds. This is the command `HPEXPIRE`.
   @_disfavoredOverload public static func hpexpire(
     _ key: some KeyspaceBytes, milliseconds: Int, condition: HPEXPIRE.Condition? = nil, fields: [some KeyspaceBytes]
   ) -> Self where Value == [Int] {
     Self(
       .init("HPEXPIRE").value(key).value(milliseconds).part(condition).value(fields.count, after: "FIELDS").values(
         fields)
-    ) {
-      try $0.asIntegerArray()
-    }
+    ) { try $0.asIntegerArray() }
   }
-  /// Lets fields of a hash expire at a time in milliseconds. `HPEXPIREAT`.
+  /// Lets fields of a hash expire at a time in milliseconds. This is the command `HPEXPIREAT`.
   @_disfavoredOverload public static func hpexpireat(
     _ key: some KeyspaceBytes, unixTimeMilliseconds: Date, condition: HPEXPIREAT.Condition? = nil,
     fields: [some KeyspaceBytes]
@@ -253,23 +252,22 @@ extension KeyspaceCommand {
     Self(
       .init("HPEXPIREAT").value(key).time(unixTimeMilliseconds, inMilliseconds: true).part(condition).value(
         fields.count, after: "FIELDS"
-      )
-      .values(fields)
+      ).values(fields)
     ) { try $0.asIntegerArray() }
   }
-  /// Returns when fields of a hash expire, in milliseconds. `HPEXPIRETIME`.
+  /// Returns when fields of a hash expire, in milliseconds. This is the command `HPEXPIRETIME`.
   @_disfavoredOverload public static func hpexpiretime(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) -> Self
   where Value == [Int] {
     Self(.init("HPEXPIRETIME").value(key).value(fields.count, after: "FIELDS").values(fields)) {
       try $0.asIntegerArray()
     }
   }
-  /// Returns the milliseconds until fields of a hash expire. `HPTTL`.
+  /// Returns the milliseconds until fields of a hash expire. This is the command `HPTTL`.
   @_disfavoredOverload public static func hpttl(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) -> Self
   where Value == [Int] {
     Self(.init("HPTTL").value(key).value(fields.count, after: "FIELDS").values(fields)) { try $0.asIntegerArray() }
   }
-  /// Returns the seconds until fields of a hash expire. `HTTL`.
+  /// Returns the seconds until fields of a hash expire. This is the command `HTTL`.
   @_disfavoredOverload public static func httl(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) -> Self
   where Value == [Int] {
     Self(.init("HTTL").value(key).value(fields.count, after: "FIELDS").values(fields)) { try $0.asIntegerArray() }

@@ -6,19 +6,21 @@
   public import Foundation
 #endif
 
-/// Options of `HGETEX`.
+/// The types of the options that the command `HGETEX` takes.
 public enum HGETEX {
-  /// One of `EX seconds | PX milliseconds | EXAT unix-time-seconds | PXAT unix-time-milliseconds | PERSIST`.
+  /// A choice between these options of `HGETEX`: `EX seconds | PX milliseconds | EXAT unix-time-seconds | PXAT
+  /// unix-time-milliseconds | PERSIST`.
   public enum Expiration: KeyspaceRequestPart, Hashable, Sendable {
-    /// `EX seconds`
+    /// Sets an expiry this many seconds from now. This is `EX seconds` in the syntax of `HGETEX`.
     case seconds(Int)
-    /// `PX milliseconds`
+    /// Sets an expiry this many milliseconds from now. This is `PX milliseconds` in the syntax of `HGETEX`.
     case milliseconds(Int)
-    /// `EXAT unix-time-seconds`
+    /// Sets an expiry at this time, in whole seconds. This is `EXAT unix-time-seconds` in the syntax of `HGETEX`.
     case unixTimeSeconds(Date)
-    /// `PXAT unix-time-milliseconds`
+    /// Sets an expiry at this time, in whole milliseconds. This is `PXAT unix-time-milliseconds` in the syntax of
+    /// `HGETEX`.
     case unixTimeMilliseconds(Date)
-    /// `PERSIST`
+    /// Removes the existing expiry. This is `PERSIST` in the syntax of `HGETEX`.
     case persist
 
     package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
@@ -33,15 +35,15 @@ public enum HGETEX {
   }
 }
 
-/// Options of `HMSET`.
+/// The types of the options that the command `HMSET` takes.
 public enum HMSET {
-  /// `field value`
+  /// Arguments that `HMSET` takes together: `field value`.
   public struct Data: KeyspaceRequestPart, Hashable, Sendable {
-    /// `field`
+    /// The name of the field. This is `field` in the syntax of `HMSET`.
     public var field: Bytes
-    /// `value`
+    /// The value to store. This is `value` in the syntax of `HMSET`.
     public var value: Bytes
-    /// `field value`
+    /// Creates the arguments `field value` of `HMSET`.
     public init(field: some KeyspaceBytes, value: some KeyspaceBytes) {
       self.field = Bytes(field)
       self.value = Bytes(value)
@@ -50,15 +52,16 @@ public enum HMSET {
   }
 }
 
-/// Options of `HRANDFIELD`.
+/// The types of the options that the command `HRANDFIELD` takes.
 public enum HRANDFIELD {
-  /// `count [WITHVALUES]`
+  /// Arguments that `HRANDFIELD` takes together: `count [WITHVALUES]`.
   public struct Options: KeyspaceRequestPart, Hashable, Sendable {
-    /// `count`
+    /// The number of random elements to return. A negative number allows repetitions. This is `count` in the syntax of
+    /// `HRANDFIELD`.
     public var count: Int
-    /// `[WITHVALUES]`
+    /// Whether the values of the fields are returned too. This is `[WITHVALUES]` in the syntax of `HRANDFIELD`.
     public var withvalues: Bool
-    /// `count [WITHVALUES]`
+    /// Creates the arguments `count [WITHVALUES]` of `HRANDFIELD`.
     public init(count: Int, withvalues: Bool = false) {
       self.count = count
       self.withvalues = withvalues
@@ -69,15 +72,15 @@ public enum HRANDFIELD {
   }
 }
 
-/// Options of `HSET`.
+/// The types of the options that the command `HSET` takes.
 public enum HSET {
-  /// `field value`
+  /// Arguments that `HSET` takes together: `field value`.
   public struct Data: KeyspaceRequestPart, Hashable, Sendable {
-    /// `field`
+    /// The name of the field. This is `field` in the syntax of `HSET`.
     public var field: Bytes
-    /// `value`
+    /// The value to store. This is `value` in the syntax of `HSET`.
     public var value: Bytes
-    /// `field value`
+    /// Creates the arguments `field value` of `HSET`.
     public init(field: some KeyspaceBytes, value: some KeyspaceBytes) {
       self.field = Bytes(field)
       self.value = Bytes(value)
@@ -86,27 +89,29 @@ public enum HSET {
   }
 }
 
-/// Options of `HSETEX`.
+/// The types of the options that the command `HSETEX` takes.
 public enum HSETEX {
-  /// One of `FNX | FXX`.
+  /// A choice between these options of `HSETEX`: `FNX | FXX`.
   public enum FieldsCondition: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `FNX`
+    /// Writes only if none of the fields exists. This is `FNX` in the syntax of `HSETEX`.
     case fnx = "FNX"
-    /// `FXX`
+    /// Writes only if all of the fields exist. This is `FXX` in the syntax of `HSETEX`.
     case fxx = "FXX"
   }
 
-  /// One of `EX seconds | PX milliseconds | EXAT unix-time-seconds | PXAT unix-time-milliseconds | KEEPTTL`.
+  /// A choice between these options of `HSETEX`: `EX seconds | PX milliseconds | EXAT unix-time-seconds | PXAT
+  /// unix-time-milliseconds | KEEPTTL`.
   public enum Expiration: KeyspaceRequestPart, Hashable, Sendable {
-    /// `EX seconds`
+    /// Sets an expiry this many seconds from now. This is `EX seconds` in the syntax of `HSETEX`.
     case seconds(Int)
-    /// `PX milliseconds`
+    /// Sets an expiry this many milliseconds from now. This is `PX milliseconds` in the syntax of `HSETEX`.
     case milliseconds(Int)
-    /// `EXAT unix-time-seconds`
+    /// Sets an expiry at this time, in whole seconds. This is `EXAT unix-time-seconds` in the syntax of `HSETEX`.
     case unixTimeSeconds(Date)
-    /// `PXAT unix-time-milliseconds`
+    /// Sets an expiry at this time, in whole milliseconds. This is `PXAT unix-time-milliseconds` in the syntax of
+    /// `HSETEX`.
     case unixTimeMilliseconds(Date)
-    /// `KEEPTTL`
+    /// Keeps the existing expiry. This is `KEEPTTL` in the syntax of `HSETEX`.
     case keepttl
 
     package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
@@ -120,13 +125,13 @@ public enum HSETEX {
     }
   }
 
-  /// `field value`
+  /// Arguments that `HSETEX` takes together: `field value`.
   public struct FieldsData: KeyspaceRequestPart, Hashable, Sendable {
-    /// `field`
+    /// The name of the field. This is `field` in the syntax of `HSETEX`.
     public var field: Bytes
-    /// `value`
+    /// The value to store. This is `value` in the syntax of `HSETEX`.
     public var value: Bytes
-    /// `field value`
+    /// Creates the arguments `field value` of `HSETEX`.
     public init(field: some KeyspaceBytes, value: some KeyspaceBytes) {
       self.field = Bytes(field)
       self.value = Bytes(value)
@@ -138,7 +143,7 @@ public enum HSETEX {
 extension KeyspaceReading where Self: ~Copyable {
   /// Tells whether a hash has a field.
   ///
-  /// `HEXISTS`, since Redis 2.0.0. Complexity: O(1).
+  /// This is the command `HEXISTS`, available since Redis 2.0.0. Complexity: O(1).
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func hexists(_ key: some KeyspaceBytes, field: some KeyspaceBytes) throws(TernError) -> Int {
     try run(.hexists(key, field: field))
@@ -146,7 +151,7 @@ extension KeyspaceReading where Self: ~Copyable {
 
   /// Returns the value of a field.
   ///
-  /// `HGET`, since Redis 2.0.0. Complexity: O(1).
+  /// This is the command `HGET`, available since Redis 2.0.0. Complexity: O(1).
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func hget(_ key: some KeyspaceBytes, field: some KeyspaceBytes) throws(TernError) -> Bytes? {
     try run(.hget(key, field: field))
@@ -154,25 +159,25 @@ extension KeyspaceReading where Self: ~Copyable {
 
   /// Returns all fields of a hash with their values.
   ///
-  /// `HGETALL`, since Redis 2.0.0. Complexity: O(N) in the fields of the hash.
+  /// This is the command `HGETALL`, available since Redis 2.0.0. Complexity: O(N) in the fields of the hash.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func hgetall(_ key: some KeyspaceBytes) throws(TernError) -> [Bytes: Bytes] { try run(.hgetall(key)) }
 
   /// Returns the names of all fields of a hash.
   ///
-  /// `HKEYS`, since Redis 2.0.0. Complexity: O(N) in the fields of the hash.
+  /// This is the command `HKEYS`, available since Redis 2.0.0. Complexity: O(N) in the fields of the hash.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func hkeys(_ key: some KeyspaceBytes) throws(TernError) -> [Bytes] { try run(.hkeys(key)) }
 
   /// Counts the fields of a hash.
   ///
-  /// `HLEN`, since Redis 2.0.0. Complexity: O(1).
+  /// This is the command `HLEN`, available since Redis 2.0.0. Complexity: O(1).
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func hlen(_ key: some KeyspaceBytes) throws(TernError) -> Int { try run(.hlen(key)) }
 
   /// Returns the values of several fields.
   ///
-  /// `HMGET`, since Redis 2.0.0. Complexity: O(N) in the fields given.
+  /// This is the command `HMGET`, available since Redis 2.0.0. Complexity: O(N) in the fields given.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func hmget(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) throws(TernError) -> [Bytes?] {
     try run(.hmget(key, fields: fields))
@@ -180,26 +185,24 @@ extension KeyspaceReading where Self: ~Copyable {
 
   /// Returns fields of a hash by chance.
   ///
-  /// `HRANDFIELD`, since Redis 6.2.0. Complexity: O(N) in the fields returned.
+  /// This is the command `HRANDFIELD`, available since Redis 6.2.0. Complexity: O(N) in the fields returned.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func hrandfield(_ key: some KeyspaceBytes, options: HRANDFIELD.Options? = nil) throws(TernError) -> HashFields
-  {
-    try run(.hrandfield(key, options: options))
-  }
+  { try run(.hrandfield(key, options: options)) }
 
   /// Walks over the fields of a hash in steps.
   ///
-  /// `HSCAN`, since Redis 2.8.0. Complexity: O(1) a call, O(N) for all fields.
+  /// This is the command `HSCAN`, available since Redis 2.8.0. Complexity: O(1) a call, O(N) for all fields.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func hscan(
     _ key: some KeyspaceBytes, cursor: Int, pattern: Bytes? = nil, count: Int? = nil, novalues: Bool = false
-  )
-    throws(TernError) -> ScanPage<HashFields>
-  { try run(.hscan(key, cursor: cursor, pattern: pattern, count: count, novalues: novalues)) }
+  ) throws(TernError) -> ScanPage<HashFields> {
+    try run(.hscan(key, cursor: cursor, pattern: pattern, count: count, novalues: novalues))
+  }
 
   /// Returns how many bytes the value of a field has.
   ///
-  /// `HSTRLEN`, since Redis 3.2.0. Complexity: O(1).
+  /// This is the command `HSTRLEN`, available since Redis 3.2.0. Complexity: O(1).
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func hstrlen(_ key: some KeyspaceBytes, field: some KeyspaceBytes) throws(TernError) -> Int {
     try run(.hstrlen(key, field: field))
@@ -207,7 +210,7 @@ extension KeyspaceReading where Self: ~Copyable {
 
   /// Returns the values of all fields of a hash.
   ///
-  /// `HVALS`, since Redis 2.0.0. Complexity: O(N) in the fields of the hash.
+  /// This is the command `HVALS`, available since Redis 2.0.0. Complexity: O(N) in the fields of the hash.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func hvals(_ key: some KeyspaceBytes) throws(TernError) -> [Bytes] { try run(.hvals(key)) }
 }
@@ -215,56 +218,47 @@ extension KeyspaceReading where Self: ~Copyable {
 extension KeyspaceWriting where Self: ~Copyable {
   /// Removes fields of a hash.
   ///
-  /// `HDEL`, since Redis 2.0.0. Complexity: O(N) in the fields given.
+  /// This is the command `HDEL`, available since Redis 2.0.0. Complexity: O(N) in the fields given.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func hdel(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) throws(TernError) -> Int
-  {
-    try run(.hdel(key, fields: fields))
-  }
+  { try run(.hdel(key, fields: fields)) }
 
   /// Returns the values of fields and removes them.
   ///
-  /// `HGETDEL`, since Redis 8.0.0. Complexity: O(N) in the fields given.
+  /// This is the command `HGETDEL`, available since Redis 8.0.0. Complexity: O(N) in the fields given.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func hgetdel(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) throws(TernError)
     -> [Bytes?]
-  {
-    try run(.hgetdel(key, fields: fields))
-  }
+  { try run(.hgetdel(key, fields: fields)) }
 
   /// Returns the values of fields, and lets them expire or not.
   ///
-  /// `HGETEX`, since Redis 8.0.0. Complexity: O(N) in the fields given.
+  /// This is the command `HGETEX`, available since Redis 8.0.0. Complexity: O(N) in the fields given.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func hgetex(
     _ key: some KeyspaceBytes, expiration: HGETEX.Expiration? = nil, fields: [some KeyspaceBytes]
-  )
-    throws(TernError) -> [Bytes?]
-  { try run(.hgetex(key, expiration: expiration, fields: fields)) }
+  ) throws(TernError) -> [Bytes?] { try run(.hgetex(key, expiration: expiration, fields: fields)) }
 
   /// Adds to the integer in a field.
   ///
-  /// `HINCRBY`, since Redis 2.0.0. Complexity: O(1).
+  /// This is the command `HINCRBY`, available since Redis 2.0.0. Complexity: O(1).
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func hincrby(_ key: some KeyspaceBytes, field: some KeyspaceBytes, increment: Int)
     throws(TernError) -> Int
-  {
-    try run(.hincrby(key, field: field, increment: increment))
-  }
+  { try run(.hincrby(key, field: field, increment: increment)) }
 
   /// Adds to the floating-point number in a field.
   ///
-  /// `HINCRBYFLOAT`, since Redis 2.6.0. Complexity: O(1).
+  /// This is the command `HINCRBYFLOAT`, available since Redis 2.6.0. Complexity: O(1).
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func hincrbyfloat(_ key: some KeyspaceBytes, field: some KeyspaceBytes, increment: Double)
-    throws(TernError)
-    -> Bytes
+    throws(TernError) -> Bytes
   { try run(.hincrbyfloat(key, field: field, increment: increment)) }
 
   /// Sets several fields of a hash.
   ///
-  /// `HMSET`, since Redis 2.0.0. Complexity: O(N) in the fields given.
-  /// Deprecated since 4.0.0: `HSET` with several fields.
+  /// This is the command `HMSET`, available since Redis 2.0.0. Complexity: O(N) in the fields given.
+  /// Deprecated since 4.0.0, and replaced by `HSET` with several fields.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func hmset(_ key: some KeyspaceBytes, data: [HMSET.Data]) throws(TernError) {
     try run(.hmset(key, data: data))
@@ -272,7 +266,7 @@ extension KeyspaceWriting where Self: ~Copyable {
 
   /// Sets fields of a hash.
   ///
-  /// `HSET`, since Redis 2.0.0. Complexity: O(N) in the fields given.
+  /// This is the command `HSET`, available since Redis 2.0.0. Complexity: O(N) in the fields given.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func hset(_ key: some KeyspaceBytes, data: [HSET.Data]) throws(TernError) -> Int {
     try run(.hset(key, data: data))
@@ -280,7 +274,7 @@ extension KeyspaceWriting where Self: ~Copyable {
 
   /// Sets fields of a hash, and when they expire.
   ///
-  /// `HSETEX`, since Redis 8.0.0. Complexity: O(N) in the fields given.
+  /// This is the command `HSETEX`, available since Redis 8.0.0. Complexity: O(N) in the fields given.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func hsetex(
     _ key: some KeyspaceBytes, fieldsCondition: HSETEX.FieldsCondition? = nil, expiration: HSETEX.Expiration? = nil,
@@ -291,124 +285,111 @@ extension KeyspaceWriting where Self: ~Copyable {
 
   /// Sets a field of a hash, if it does not exist.
   ///
-  /// `HSETNX`, since Redis 2.0.0. Complexity: O(1).
+  /// This is the command `HSETNX`, available since Redis 2.0.0. Complexity: O(1).
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func hsetnx(_ key: some KeyspaceBytes, field: some KeyspaceBytes, value: some KeyspaceBytes)
-    throws(TernError)
-    -> Int
+    throws(TernError) -> Int
   { try run(.hsetnx(key, field: field, value: value)) }
 }
 
 extension Leader {
-  /// Removes fields of a hash. `HDEL`.
+  /// Removes fields of a hash. This is the command `HDEL`.
   @discardableResult public func hdel(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) async throws -> Int {
     try await run(.hdel(key, fields: fields))
   }
-  /// Tells whether a hash has a field. `HEXISTS`.
+  /// Tells whether a hash has a field. This is the command `HEXISTS`.
   public func hexists(_ key: some KeyspaceBytes, field: some KeyspaceBytes) async throws -> Int {
     try await run(.hexists(key, field: field))
   }
-  /// Returns the value of a field. `HGET`.
+  /// Returns the value of a field. This is the command `HGET`.
   public func hget(_ key: some KeyspaceBytes, field: some KeyspaceBytes) async throws -> Bytes? {
     try await run(.hget(key, field: field))
   }
-  /// Returns all fields of a hash with their values. `HGETALL`.
+  /// Returns all fields of a hash with their values. This is the command `HGETALL`.
   public func hgetall(_ key: some KeyspaceBytes) async throws -> [Bytes: Bytes] { try await run(.hgetall(key)) }
-  /// Returns the values of fields and removes them. `HGETDEL`.
+  /// Returns the values of fields and removes them. This is the command `HGETDEL`.
   @discardableResult public func hgetdel(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) async throws
     -> [Bytes?]
-  {
-    try await run(.hgetdel(key, fields: fields))
-  }
-  /// Returns the values of fields, and lets them expire or not. `HGETEX`.
+  { try await run(.hgetdel(key, fields: fields)) }
+  /// Returns the values of fields, and lets them expire or not. This is the command `HGETEX`.
   @discardableResult public func hgetex(
     _ key: some KeyspaceBytes, expiration: HGETEX.Expiration? = nil, fields: [some KeyspaceBytes]
-  )
-    async throws -> [Bytes?]
-  { try await run(.hgetex(key, expiration: expiration, fields: fields)) }
-  /// Adds to the integer in a field. `HINCRBY`.
+  ) async throws -> [Bytes?] { try await run(.hgetex(key, expiration: expiration, fields: fields)) }
+  /// Adds to the integer in a field. This is the command `HINCRBY`.
   @discardableResult public func hincrby(_ key: some KeyspaceBytes, field: some KeyspaceBytes, increment: Int)
     async throws -> Int
-  {
-    try await run(.hincrby(key, field: field, increment: increment))
-  }
-  /// Adds to the floating-point number in a field. `HINCRBYFLOAT`.
+  { try await run(.hincrby(key, field: field, increment: increment)) }
+  /// Adds to the floating-point number in a field. This is the command `HINCRBYFLOAT`.
   @discardableResult public func hincrbyfloat(_ key: some KeyspaceBytes, field: some KeyspaceBytes, increment: Double)
     async throws -> Bytes
   { try await run(.hincrbyfloat(key, field: field, increment: increment)) }
-  /// Returns the names of all fields of a hash. `HKEYS`.
+  /// Returns the names of all fields of a hash. This is the command `HKEYS`.
   public func hkeys(_ key: some KeyspaceBytes) async throws -> [Bytes] { try await run(.hkeys(key)) }
-  /// Counts the fields of a hash. `HLEN`.
+  /// Counts the fields of a hash. This is the command `HLEN`.
   public func hlen(_ key: some KeyspaceBytes) async throws -> Int { try await run(.hlen(key)) }
-  /// Returns the values of several fields. `HMGET`.
+  /// Returns the values of several fields. This is the command `HMGET`.
   public func hmget(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) async throws -> [Bytes?] {
     try await run(.hmget(key, fields: fields))
   }
-  /// Sets several fields of a hash. `HMSET`.
+  /// Sets several fields of a hash. This is the command `HMSET`.
   public func hmset(_ key: some KeyspaceBytes, data: [HMSET.Data]) async throws {
     try await run(.hmset(key, data: data))
   }
-  /// Returns fields of a hash by chance. `HRANDFIELD`.
+  /// Returns fields of a hash by chance. This is the command `HRANDFIELD`.
   public func hrandfield(_ key: some KeyspaceBytes, options: HRANDFIELD.Options? = nil) async throws -> HashFields {
     try await run(.hrandfield(key, options: options))
   }
-  /// Walks over the fields of a hash in steps. `HSCAN`.
+  /// Walks over the fields of a hash in steps. This is the command `HSCAN`.
   public func hscan(
     _ key: some KeyspaceBytes, cursor: Int, pattern: Bytes? = nil, count: Int? = nil, novalues: Bool = false
-  ) async throws
-    -> ScanPage<HashFields>
-  { try await run(.hscan(key, cursor: cursor, pattern: pattern, count: count, novalues: novalues)) }
-  /// Sets fields of a hash. `HSET`.
+  ) async throws -> ScanPage<HashFields> {
+    try await run(.hscan(key, cursor: cursor, pattern: pattern, count: count, novalues: novalues))
+  }
+  /// Sets fields of a hash. This is the command `HSET`.
   @discardableResult public func hset(_ key: some KeyspaceBytes, data: [HSET.Data]) async throws -> Int {
     try await run(.hset(key, data: data))
   }
-  /// Sets fields of a hash, and when they expire. `HSETEX`.
+  /// Sets fields of a hash, and when they expire. This is the command `HSETEX`.
   @discardableResult public func hsetex(
     _ key: some KeyspaceBytes, fieldsCondition: HSETEX.FieldsCondition? = nil, expiration: HSETEX.Expiration? = nil,
     fieldsData: [HSETEX.FieldsData]
   ) async throws -> Int {
     try await run(.hsetex(key, fieldsCondition: fieldsCondition, expiration: expiration, fieldsData: fieldsData))
   }
-  /// Sets a field of a hash, if it does not exist. `HSETNX`.
+  /// Sets a field of a hash, if it does not exist. This is the command `HSETNX`.
   @discardableResult public func hsetnx(_ key: some KeyspaceBytes, field: some KeyspaceBytes, value: some KeyspaceBytes)
     async throws -> Int
   { try await run(.hsetnx(key, field: field, value: value)) }
-  /// Returns how many bytes the value of a field has. `HSTRLEN`.
+  /// Returns how many bytes the value of a field has. This is the command `HSTRLEN`.
   public func hstrlen(_ key: some KeyspaceBytes, field: some KeyspaceBytes) async throws -> Int {
     try await run(.hstrlen(key, field: field))
   }
-  /// Returns the values of all fields of a hash. `HVALS`.
+  /// Returns the values of all fields of a hash. This is the command `HVALS`.
   public func hvals(_ key: some KeyspaceBytes) async throws -> [Bytes] { try await run(.hvals(key)) }
 }
 
 extension KeyspaceCommand {
-  /// Removes fields of a hash. `HDEL`.
+  /// Removes fields of a hash. This is the command `HDEL`.
   @_disfavoredOverload public static func hdel(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) -> Self
-  where Value == Int {
-    Self(.init("HDEL").value(key).values(fields)) { try $0.asInteger() }
-  }
-  /// Tells whether a hash has a field. `HEXISTS`.
+  where Value == Int { Self(.init("HDEL").value(key).values(fields)) { try $0.asInteger() } }
+  /// Tells whether a hash has a field. This is the command `HEXISTS`.
   @_disfavoredOverload public static func hexists(_ key: some KeyspaceBytes, field: some KeyspaceBytes) -> Self
-  where Value == Int {
-    Self(.init("HEXISTS").value(key).value(field)) { try $0.asInteger() }
-  }
-  /// Returns the value of a field. `HGET`.
+  where Value == Int { Self(.init("HEXISTS").value(key).value(field)) { try $0.asInteger() } }
+  /// Returns the value of a field. This is the command `HGET`.
   @_disfavoredOverload public static func hget(_ key: some KeyspaceBytes, field: some KeyspaceBytes) -> Self
-  where Value == Bytes? {
-    Self(.init("HGET").value(key).value(field)) { try $0.asOptionalBytes() }
-  }
-  /// Returns all fields of a hash with their values. `HGETALL`.
+  where Value == Bytes? { Self(.init("HGET").value(key).value(field)) { try $0.asOptionalBytes() } }
+  /// Returns all fields of a hash with their values. This is the command `HGETALL`.
   @_disfavoredOverload public static func hgetall(_ key: some KeyspaceBytes) -> Self where Value == [Bytes: Bytes] {
     Self(.init("HGETALL").value(key)) { try $0.asDictionary() }
   }
-  /// Returns the values of fields and removes them. `HGETDEL`.
+  /// Returns the values of fields and removes them. This is the command `HGETDEL`.
   @_disfavoredOverload public static func hgetdel(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) -> Self
   where Value == [Bytes?] {
     Self(.init("HGETDEL").value(key).value(fields.count, after: "FIELDS").values(fields)) {
       try $0.asOptionalBytesArray()
     }
   }
-  /// Returns the values of fields, and lets them expire or not. `HGETEX`.
+  /// Returns the values of fields, and lets them expire or not. This is the command `HGETEX`.
   @_disfavoredOverload public static func hgetex(
     _ key: some KeyspaceBytes, expiration: HGETEX.Expiration? = nil, fields: [some KeyspaceBytes]
   ) -> Self where Value == [Bytes?] {
@@ -416,40 +397,35 @@ extension KeyspaceCommand {
       try $0.asOptionalBytesArray()
     }
   }
-  /// Adds to the integer in a field. `HINCRBY`.
+  /// Adds to the integer in a field. This is the command `HINCRBY`.
   @_disfavoredOverload public static func hincrby(_ key: some KeyspaceBytes, field: some KeyspaceBytes, increment: Int)
-    -> Self
-  where Value == Int { Self(.init("HINCRBY").value(key).value(field).value(increment)) { try $0.asInteger() } }
-  /// Adds to the floating-point number in a field. `HINCRBYFLOAT`.
+    -> Self where Value == Int
+  { Self(.init("HINCRBY").value(key).value(field).value(increment)) { try $0.asInteger() } }
+  /// Adds to the floating-point number in a field. This is the command `HINCRBYFLOAT`.
   @_disfavoredOverload public static func hincrbyfloat(
     _ key: some KeyspaceBytes, field: some KeyspaceBytes, increment: Double
-  ) -> Self
-  where Value == Bytes { Self(.init("HINCRBYFLOAT").value(key).value(field).value(increment)) { try $0.asBytes() } }
-  /// Returns the names of all fields of a hash. `HKEYS`.
+  ) -> Self where Value == Bytes {
+    Self(.init("HINCRBYFLOAT").value(key).value(field).value(increment)) { try $0.asBytes() }
+  }
+  /// Returns the names of all fields of a hash. This is the command `HKEYS`.
   @_disfavoredOverload public static func hkeys(_ key: some KeyspaceBytes) -> Self where Value == [Bytes] {
     Self(.init("HKEYS").value(key)) { try $0.asBytesArray() }
   }
-  /// Counts the fields of a hash. `HLEN`.
+  /// Counts the fields of a hash. This is the command `HLEN`.
   @_disfavoredOverload public static func hlen(_ key: some KeyspaceBytes) -> Self where Value == Int {
     Self(.init("HLEN").value(key)) { try $0.asInteger() }
   }
-  /// Returns the values of several fields. `HMGET`.
+  /// Returns the values of several fields. This is the command `HMGET`.
   @_disfavoredOverload public static func hmget(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) -> Self
-  where Value == [Bytes?] {
-    Self(.init("HMGET").value(key).values(fields)) { try $0.asOptionalBytesArray() }
-  }
-  /// Sets several fields of a hash. `HMSET`.
+  where Value == [Bytes?] { Self(.init("HMGET").value(key).values(fields)) { try $0.asOptionalBytesArray() } }
+  /// Sets several fields of a hash. This is the command `HMSET`.
   @_disfavoredOverload public static func hmset(_ key: some KeyspaceBytes, data: [HMSET.Data]) -> Self
-  where Value == Void {
-    Self(.init("HMSET").value(key).parts(data)) { _ in }
-  }
-  /// Returns fields of a hash by chance. `HRANDFIELD`.
+  where Value == Void { Self(.init("HMSET").value(key).parts(data)) { _ in } }
+  /// Returns fields of a hash by chance. This is the command `HRANDFIELD`.
   @_disfavoredOverload public static func hrandfield(_ key: some KeyspaceBytes, options: HRANDFIELD.Options? = nil)
-    -> Self
-  where Value == HashFields {
-    Self(.init("HRANDFIELD").value(key).part(options)) { try $0.asHashFields(hasValues: options?.withvalues == true) }
-  }
-  /// Walks over the fields of a hash in steps. `HSCAN`.
+    -> Self where Value == HashFields
+  { Self(.init("HRANDFIELD").value(key).part(options)) { try $0.asHashFields(hasValues: options?.withvalues == true) } }
+  /// Walks over the fields of a hash in steps. This is the command `HSCAN`.
   @_disfavoredOverload public static func hscan(
     _ key: some KeyspaceBytes, cursor: Int, pattern: Bytes? = nil, count: Int? = nil, novalues: Bool = false
   ) -> Self where Value == ScanPage<HashFields> {
@@ -458,12 +434,10 @@ extension KeyspaceCommand {
         "NOVALUES", if: novalues)
     ) { try $0.asHashScanPage(hasValues: !novalues) }
   }
-  /// Sets fields of a hash. `HSET`.
+  /// Sets fields of a hash. This is the command `HSET`.
   @_disfavoredOverload public static func hset(_ key: some KeyspaceBytes, data: [HSET.Data]) -> Self
-  where Value == Int {
-    Self(.init("HSET").value(key).parts(data)) { try $0.asInteger() }
-  }
-  /// Sets fields of a hash, and when they expire. `HSETEX`.
+  where Value == Int { Self(.init("HSET").value(key).parts(data)) { try $0.asInteger() } }
+  /// Sets fields of a hash, and when they expire. This is the command `HSETEX`.
   @_disfavoredOverload public static func hsetex(
     _ key: some KeyspaceBytes, fieldsCondition: HSETEX.FieldsCondition? = nil, expiration: HSETEX.Expiration? = nil,
     fieldsData: [HSETEX.FieldsData]
@@ -471,21 +445,16 @@ extension KeyspaceCommand {
     Self(
       .init("HSETEX").value(key).part(fieldsCondition).part(expiration).value(fieldsData.count, after: "FIELDS").parts(
         fieldsData)
-    ) {
-      try $0.asInteger()
-    }
+    ) { try $0.asInteger() }
   }
-  /// Sets a field of a hash, if it does not exist. `HSETNX`.
+  /// Sets a field of a hash, if it does not exist. This is the command `HSETNX`.
   @_disfavoredOverload public static func hsetnx(
     _ key: some KeyspaceBytes, field: some KeyspaceBytes, value: some KeyspaceBytes
-  ) -> Self
-  where Value == Int { Self(.init("HSETNX").value(key).value(field).value(value)) { try $0.asInteger() } }
-  /// Returns how many bytes the value of a field has. `HSTRLEN`.
+  ) -> Self where Value == Int { Self(.init("HSETNX").value(key).value(field).value(value)) { try $0.asInteger() } }
+  /// Returns how many bytes the value of a field has. This is the command `HSTRLEN`.
   @_disfavoredOverload public static func hstrlen(_ key: some KeyspaceBytes, field: some KeyspaceBytes) -> Self
-  where Value == Int {
-    Self(.init("HSTRLEN").value(key).value(field)) { try $0.asInteger() }
-  }
-  /// Returns the values of all fields of a hash. `HVALS`.
+  where Value == Int { Self(.init("HSTRLEN").value(key).value(field)) { try $0.asInteger() } }
+  /// Returns the values of all fields of a hash. This is the command `HVALS`.
   @_disfavoredOverload public static func hvals(_ key: some KeyspaceBytes) -> Self where Value == [Bytes] {
     Self(.init("HVALS").value(key)) { try $0.asBytesArray() }
   }

@@ -3,7 +3,8 @@
 extension KeyspaceReading where Self: ~Copyable {
   /// Estimates how many different elements HyperLogLogs have seen.
   ///
-  /// `PFCOUNT`, since Redis 2.8.9. Complexity: O(1) for one key; O(N) in the keys, at a higher constant cost.
+  /// This is the command `PFCOUNT`, available since Redis 2.8.9. Complexity: O(1) for one key; O(N) in the keys, at a
+  /// higher constant cost.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @_disfavoredOverload public func pfcount(keys: [some KeyspaceBytes]) throws(TernError) -> Int {
     try run(.pfcount(keys: keys))
@@ -13,7 +14,7 @@ extension KeyspaceReading where Self: ~Copyable {
 extension KeyspaceWriting where Self: ~Copyable {
   /// Adds elements to a HyperLogLog.
   ///
-  /// `PFADD`, since Redis 2.8.9. Complexity: O(1) an element.
+  /// This is the command `PFADD`, available since Redis 2.8.9. Complexity: O(1) an element.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func pfadd(_ key: some KeyspaceBytes, elements: [Bytes] = []) throws(TernError) -> Int {
     try run(.pfadd(key, elements: elements))
@@ -21,41 +22,37 @@ extension KeyspaceWriting where Self: ~Copyable {
 
   /// Joins HyperLogLogs into one.
   ///
-  /// `PFMERGE`, since Redis 2.8.9. Complexity: O(N) in the keys, at a high constant cost.
+  /// This is the command `PFMERGE`, available since Redis 2.8.9. Complexity: O(N) in the keys, at a high constant cost.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @_disfavoredOverload public func pfmerge(destkey: some KeyspaceBytes, sourcekeys: [some KeyspaceBytes])
     throws(TernError)
-  {
-    try run(.pfmerge(destkey: destkey, sourcekeys: sourcekeys))
-  }
+  { try run(.pfmerge(destkey: destkey, sourcekeys: sourcekeys)) }
 }
 
 extension Leader {
-  /// Adds elements to a HyperLogLog. `PFADD`.
+  /// Adds elements to a HyperLogLog. This is the command `PFADD`.
   @discardableResult public func pfadd(_ key: some KeyspaceBytes, elements: [Bytes] = []) async throws -> Int {
     try await run(.pfadd(key, elements: elements))
   }
-  /// Estimates how many different elements HyperLogLogs have seen. `PFCOUNT`.
+  /// Estimates how many different elements HyperLogLogs have seen. This is the command `PFCOUNT`.
   @_disfavoredOverload public func pfcount(keys: [some KeyspaceBytes]) async throws -> Int {
     try await run(.pfcount(keys: keys))
   }
-  /// Joins HyperLogLogs into one. `PFMERGE`.
+  /// Joins HyperLogLogs into one. This is the command `PFMERGE`.
   @_disfavoredOverload public func pfmerge(destkey: some KeyspaceBytes, sourcekeys: [some KeyspaceBytes]) async throws {
     try await run(.pfmerge(destkey: destkey, sourcekeys: sourcekeys))
   }
 }
 
 extension KeyspaceCommand {
-  /// Adds elements to a HyperLogLog. `PFADD`.
+  /// Adds elements to a HyperLogLog. This is the command `PFADD`.
   @_disfavoredOverload public static func pfadd(_ key: some KeyspaceBytes, elements: [Bytes] = []) -> Self
-  where Value == Int {
-    Self(.init("PFADD").value(key).parts(elements)) { try $0.asInteger() }
-  }
-  /// Estimates how many different elements HyperLogLogs have seen. `PFCOUNT`.
+  where Value == Int { Self(.init("PFADD").value(key).parts(elements)) { try $0.asInteger() } }
+  /// Estimates how many different elements HyperLogLogs have seen. This is the command `PFCOUNT`.
   @_disfavoredOverload public static func pfcount(keys: [some KeyspaceBytes]) -> Self where Value == Int {
     Self(.init("PFCOUNT").values(keys)) { try $0.asInteger() }
   }
-  /// Joins HyperLogLogs into one. `PFMERGE`.
+  /// Joins HyperLogLogs into one. This is the command `PFMERGE`.
   @_disfavoredOverload public static func pfmerge(destkey: some KeyspaceBytes, sourcekeys: [some KeyspaceBytes]) -> Self
   where Value == Void { Self(.init("PFMERGE").value(destkey).values(sourcekeys)) { _ in } }
 }

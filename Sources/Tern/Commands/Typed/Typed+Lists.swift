@@ -1,72 +1,72 @@
 // Generated from the command table. To update it, run `swift run tern-generate`.
 
-/// Options of `BLMOVE`.
+/// The types of the options that the command `BLMOVE` takes.
 public enum BLMOVE {
-  /// One of `LEFT | RIGHT`.
+  /// A choice between these options of `BLMOVE`: `LEFT | RIGHT`.
   public enum Wherefrom: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `LEFT`
+    /// Uses the head of the list. This is `LEFT` in the syntax of `BLMOVE`.
     case left = "LEFT"
-    /// `RIGHT`
+    /// Uses the tail of the list. This is `RIGHT` in the syntax of `BLMOVE`.
     case right = "RIGHT"
   }
 
-  /// One of `LEFT | RIGHT`.
+  /// A choice between these options of `BLMOVE`: `LEFT | RIGHT`.
   public enum Whereto: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `LEFT`
+    /// Uses the head of the list. This is `LEFT` in the syntax of `BLMOVE`.
     case left = "LEFT"
-    /// `RIGHT`
+    /// Uses the tail of the list. This is `RIGHT` in the syntax of `BLMOVE`.
     case right = "RIGHT"
   }
 }
 
-/// Options of `BLMPOP`.
+/// The types of the options that the command `BLMPOP` takes.
 public enum BLMPOP {
-  /// One of `LEFT | RIGHT`.
+  /// A choice between these options of `BLMPOP`: `LEFT | RIGHT`.
   public enum Where: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `LEFT`
+    /// Uses the head of the list. This is `LEFT` in the syntax of `BLMPOP`.
     case left = "LEFT"
-    /// `RIGHT`
+    /// Uses the tail of the list. This is `RIGHT` in the syntax of `BLMPOP`.
     case right = "RIGHT"
   }
 }
 
-/// Options of `LINSERT`.
+/// The types of the options that the command `LINSERT` takes.
 public enum LINSERT {
-  /// One of `BEFORE | AFTER`.
+  /// A choice between these options of `LINSERT`: `BEFORE | AFTER`.
   public enum Where: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `BEFORE`
+    /// Inserts the element before the pivot. This is `BEFORE` in the syntax of `LINSERT`.
     case before = "BEFORE"
-    /// `AFTER`
+    /// Inserts the element after the pivot. This is `AFTER` in the syntax of `LINSERT`.
     case after = "AFTER"
   }
 }
 
-/// Options of `LMOVE`.
+/// The types of the options that the command `LMOVE` takes.
 public enum LMOVE {
-  /// One of `LEFT | RIGHT`.
+  /// A choice between these options of `LMOVE`: `LEFT | RIGHT`.
   public enum Wherefrom: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `LEFT`
+    /// Uses the head of the list. This is `LEFT` in the syntax of `LMOVE`.
     case left = "LEFT"
-    /// `RIGHT`
+    /// Uses the tail of the list. This is `RIGHT` in the syntax of `LMOVE`.
     case right = "RIGHT"
   }
 
-  /// One of `LEFT | RIGHT`.
+  /// A choice between these options of `LMOVE`: `LEFT | RIGHT`.
   public enum Whereto: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `LEFT`
+    /// Uses the head of the list. This is `LEFT` in the syntax of `LMOVE`.
     case left = "LEFT"
-    /// `RIGHT`
+    /// Uses the tail of the list. This is `RIGHT` in the syntax of `LMOVE`.
     case right = "RIGHT"
   }
 }
 
-/// Options of `LMPOP`.
+/// The types of the options that the command `LMPOP` takes.
 public enum LMPOP {
-  /// One of `LEFT | RIGHT`.
+  /// A choice between these options of `LMPOP`: `LEFT | RIGHT`.
   public enum Where: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `LEFT`
+    /// Uses the head of the list. This is `LEFT` in the syntax of `LMPOP`.
     case left = "LEFT"
-    /// `RIGHT`
+    /// Uses the tail of the list. This is `RIGHT` in the syntax of `LMPOP`.
     case right = "RIGHT"
   }
 }
@@ -74,7 +74,8 @@ public enum LMPOP {
 extension KeyspaceReading where Self: ~Copyable {
   /// Returns the element at an index.
   ///
-  /// `LINDEX`, since Redis 1.0.0. Complexity: O(N) in the elements on the way from the nearer end.
+  /// This is the command `LINDEX`, available since Redis 1.0.0. Complexity: O(N) in the elements on the way from the
+  /// nearer end.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func lindex(_ key: some KeyspaceBytes, index: Int) throws(TernError) -> Bytes? {
     try run(.lindex(key, index: index))
@@ -82,23 +83,22 @@ extension KeyspaceReading where Self: ~Copyable {
 
   /// Counts the elements of a list.
   ///
-  /// `LLEN`, since Redis 1.0.0. Complexity: O(1).
+  /// This is the command `LLEN`, available since Redis 1.0.0. Complexity: O(1).
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func llen(_ key: some KeyspaceBytes) throws(TernError) -> Int { try run(.llen(key)) }
 
   /// Finds where elements are in a list.
   ///
-  /// `LPOS`, since Redis 6.0.6. Complexity: O(N) in the elements looked at.
+  /// This is the command `LPOS`, available since Redis 6.0.6. Complexity: O(N) in the elements looked at.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func lpos(
     _ key: some KeyspaceBytes, element: some KeyspaceBytes, rank: Int? = nil, numMatches: Int? = nil, len: Int? = nil
-  )
-    throws(TernError) -> [Int]
-  { try run(.lpos(key, element: element, rank: rank, numMatches: numMatches, len: len)) }
+  ) throws(TernError) -> [Int] { try run(.lpos(key, element: element, rank: rank, numMatches: numMatches, len: len)) }
 
   /// Returns a part of a list.
   ///
-  /// `LRANGE`, since Redis 1.0.0. Complexity: O(S + N): S elements on the way from the nearer end, N returned.
+  /// This is the command `LRANGE`, available since Redis 1.0.0. Complexity: O(S + N): S elements on the way from the
+  /// nearer end, N returned.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func lrange(_ key: some KeyspaceBytes, start: Int, stop: Int) throws(TernError) -> [Bytes] {
     try run(.lrange(key, start: start, stop: stop))
@@ -108,7 +108,8 @@ extension KeyspaceReading where Self: ~Copyable {
 extension KeyspaceWriting where Self: ~Copyable {
   /// Puts an element before or after another.
   ///
-  /// `LINSERT`, since Redis 2.2.0. Complexity: O(N) in the elements up to the one looked for.
+  /// This is the command `LINSERT`, available since Redis 2.2.0. Complexity: O(N) in the elements up to the one looked
+  /// for.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func linsert(
     _ key: some KeyspaceBytes, `where`: LINSERT.Where, pivot: some KeyspaceBytes, element: some KeyspaceBytes
@@ -116,7 +117,7 @@ extension KeyspaceWriting where Self: ~Copyable {
 
   /// Moves an element from an end of a list to an end of another.
   ///
-  /// `LMOVE`, since Redis 6.2.0. Complexity: O(1).
+  /// This is the command `LMOVE`, available since Redis 6.2.0. Complexity: O(1).
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @_disfavoredOverload @discardableResult public func lmove(
     source: some KeyspaceBytes, destination: some KeyspaceBytes, wherefrom: LMOVE.Wherefrom, whereto: LMOVE.Whereto
@@ -126,17 +127,15 @@ extension KeyspaceWriting where Self: ~Copyable {
 
   /// Takes elements from the first list that has any.
   ///
-  /// `LMPOP`, since Redis 7.0.0. Complexity: O(N + M): N keys, M elements returned.
+  /// This is the command `LMPOP`, available since Redis 7.0.0. Complexity: O(N + M): N keys, M elements returned.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @_disfavoredOverload @discardableResult public func lmpop(
     keys: [some KeyspaceBytes], `where`: LMPOP.Where, count: Int? = nil
-  )
-    throws(TernError) -> Popped<[Bytes]>?
-  { try run(.lmpop(keys: keys, where: `where`, count: count)) }
+  ) throws(TernError) -> Popped<[Bytes]>? { try run(.lmpop(keys: keys, where: `where`, count: count)) }
 
   /// Takes elements from the head of a list.
   ///
-  /// `LPOP`, since Redis 1.0.0. Complexity: O(N) in the elements returned.
+  /// This is the command `LPOP`, available since Redis 1.0.0. Complexity: O(N) in the elements returned.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func lpop(_ key: some KeyspaceBytes, count: Int? = nil) throws(TernError) -> [Bytes] {
     try run(.lpop(key, count: count))
@@ -144,37 +143,32 @@ extension KeyspaceWriting where Self: ~Copyable {
 
   /// Puts elements at the head of a list.
   ///
-  /// `LPUSH`, since Redis 1.0.0. Complexity: O(N) in the elements given.
+  /// This is the command `LPUSH`, available since Redis 1.0.0. Complexity: O(N) in the elements given.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func lpush(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) throws(TernError)
     -> Int
-  {
-    try run(.lpush(key, elements: elements))
-  }
+  { try run(.lpush(key, elements: elements)) }
 
   /// Puts elements at the head of a list, if it exists.
   ///
-  /// `LPUSHX`, since Redis 2.2.0. Complexity: O(N) in the elements given.
+  /// This is the command `LPUSHX`, available since Redis 2.2.0. Complexity: O(N) in the elements given.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func lpushx(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) throws(TernError)
     -> Int
-  {
-    try run(.lpushx(key, elements: elements))
-  }
+  { try run(.lpushx(key, elements: elements)) }
 
   /// Removes the elements that equal a value.
   ///
-  /// `LREM`, since Redis 1.0.0. Complexity: O(N) in the elements of the list.
+  /// This is the command `LREM`, available since Redis 1.0.0. Complexity: O(N) in the elements of the list.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func lrem(_ key: some KeyspaceBytes, count: Int, element: some KeyspaceBytes)
     throws(TernError) -> Int
-  {
-    try run(.lrem(key, count: count, element: element))
-  }
+  { try run(.lrem(key, count: count, element: element)) }
 
   /// Replaces the element at an index.
   ///
-  /// `LSET`, since Redis 1.0.0. Complexity: O(N) in the elements on the way from the nearer end.
+  /// This is the command `LSET`, available since Redis 1.0.0. Complexity: O(N) in the elements on the way from the
+  /// nearer end.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func lset(_ key: some KeyspaceBytes, index: Int, element: some KeyspaceBytes) throws(TernError) {
     try run(.lset(key, index: index, element: element))
@@ -182,7 +176,7 @@ extension KeyspaceWriting where Self: ~Copyable {
 
   /// Removes all but a part of a list.
   ///
-  /// `LTRIM`, since Redis 1.0.0. Complexity: O(N) in the elements removed.
+  /// This is the command `LTRIM`, available since Redis 1.0.0. Complexity: O(N) in the elements removed.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func ltrim(_ key: some KeyspaceBytes, start: Int, stop: Int) throws(TernError) {
     try run(.ltrim(key, start: start, stop: stop))
@@ -190,7 +184,7 @@ extension KeyspaceWriting where Self: ~Copyable {
 
   /// Takes elements from the tail of a list.
   ///
-  /// `RPOP`, since Redis 1.0.0. Complexity: O(N) in the elements returned.
+  /// This is the command `RPOP`, available since Redis 1.0.0. Complexity: O(N) in the elements returned.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func rpop(_ key: some KeyspaceBytes, count: Int? = nil) throws(TernError) -> [Bytes] {
     try run(.rpop(key, count: count))
@@ -198,40 +192,34 @@ extension KeyspaceWriting where Self: ~Copyable {
 
   /// Moves the last element of a list to the head of another.
   ///
-  /// `RPOPLPUSH`, since Redis 1.2.0. Complexity: O(1).
-  /// Deprecated since 6.2.0: `LMOVE` from `RIGHT` to `LEFT`.
+  /// This is the command `RPOPLPUSH`, available since Redis 1.2.0. Complexity: O(1).
+  /// Deprecated since 6.2.0, and replaced by `LMOVE` from `RIGHT` to `LEFT`.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @_disfavoredOverload @discardableResult public func rpoplpush(
     source: some KeyspaceBytes, destination: some KeyspaceBytes
-  )
-    throws(TernError) -> Bytes?
-  { try run(.rpoplpush(source: source, destination: destination)) }
+  ) throws(TernError) -> Bytes? { try run(.rpoplpush(source: source, destination: destination)) }
 
   /// Puts elements at the tail of a list.
   ///
-  /// `RPUSH`, since Redis 1.0.0. Complexity: O(N) in the elements given.
+  /// This is the command `RPUSH`, available since Redis 1.0.0. Complexity: O(N) in the elements given.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func rpush(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) throws(TernError)
     -> Int
-  {
-    try run(.rpush(key, elements: elements))
-  }
+  { try run(.rpush(key, elements: elements)) }
 
   /// Puts elements at the tail of a list, if it exists.
   ///
-  /// `RPUSHX`, since Redis 2.2.0. Complexity: O(N) in the elements given.
+  /// This is the command `RPUSHX`, available since Redis 2.2.0. Complexity: O(N) in the elements given.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func rpushx(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) throws(TernError)
     -> Int
-  {
-    try run(.rpushx(key, elements: elements))
-  }
+  { try run(.rpushx(key, elements: elements)) }
 }
 
 extension Node {
   /// Moves an element between lists, and waits for one if there is none.
   ///
-  /// `BLMOVE`, since Redis 6.2.0. Complexity: O(1).
+  /// This is the command `BLMOVE`, available since Redis 6.2.0. Complexity: O(1).
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see
   ///   <doc:TypedCommands#Errors>.
   @_disfavoredOverload @discardableResult public func blmove(
@@ -240,13 +228,12 @@ extension Node {
   ) async throws -> Bytes? {
     try await executeWaiting(
       .init("BLMOVE").value(source).value(destination).part(wherefrom).part(whereto).value(timeout)
-    )
-    .asOptionalBytes()
+    ).asOptionalBytes()
   }
 
   /// Takes elements from the first list that has any, and waits if none has.
   ///
-  /// `BLMPOP`, since Redis 7.0.0. Complexity: O(N + M): N keys, M elements returned.
+  /// This is the command `BLMPOP`, available since Redis 7.0.0. Complexity: O(N + M): N keys, M elements returned.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see
   ///   <doc:TypedCommands#Errors>.
   @_disfavoredOverload @discardableResult public func blmpop(
@@ -254,36 +241,31 @@ extension Node {
   ) async throws -> Popped<[Bytes]>? {
     try await executeWaiting(
       .init("BLMPOP").value(timeout).value(keys.count).values(keys).part(`where`).part(count, after: "COUNT")
-    )
-    .asPoppedElements()
+    ).asPoppedElements()
   }
 
   /// Takes the first element of the first list that has any, and waits if none has.
   ///
-  /// `BLPOP`, since Redis 2.0.0. Complexity: O(N) in the keys.
+  /// This is the command `BLPOP`, available since Redis 2.0.0. Complexity: O(N) in the keys.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see
   ///   <doc:TypedCommands#Errors>.
   @_disfavoredOverload @discardableResult public func blpop(keys: [some KeyspaceBytes], timeout: Double) async throws
     -> Popped<Bytes>?
-  {
-    try await executeWaiting(.init("BLPOP").values(keys).value(timeout)).asPoppedElement()
-  }
+  { try await executeWaiting(.init("BLPOP").values(keys).value(timeout)).asPoppedElement() }
 
   /// Takes the last element of the first list that has any, and waits if none has.
   ///
-  /// `BRPOP`, since Redis 2.0.0. Complexity: O(N) in the keys.
+  /// This is the command `BRPOP`, available since Redis 2.0.0. Complexity: O(N) in the keys.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see
   ///   <doc:TypedCommands#Errors>.
   @_disfavoredOverload @discardableResult public func brpop(keys: [some KeyspaceBytes], timeout: Double) async throws
     -> Popped<Bytes>?
-  {
-    try await executeWaiting(.init("BRPOP").values(keys).value(timeout)).asPoppedElement()
-  }
+  { try await executeWaiting(.init("BRPOP").values(keys).value(timeout)).asPoppedElement() }
 
   /// Moves the last element of a list to the head of another, and waits for one if there is none.
   ///
-  /// `BRPOPLPUSH`, since Redis 2.2.0. Complexity: O(1).
-  /// Deprecated since 6.2.0: `BLMOVE` from `RIGHT` to `LEFT`.
+  /// This is the command `BRPOPLPUSH`, available since Redis 2.2.0. Complexity: O(1).
+  /// Deprecated since 6.2.0, and replaced by `BLMOVE` from `RIGHT` to `LEFT`.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see
   ///   <doc:TypedCommands#Errors>.
   @_disfavoredOverload @discardableResult public func brpoplpush(
@@ -294,86 +276,78 @@ extension Node {
 }
 
 extension Leader {
-  /// Returns the element at an index. `LINDEX`.
+  /// Returns the element at an index. This is the command `LINDEX`.
   public func lindex(_ key: some KeyspaceBytes, index: Int) async throws -> Bytes? {
     try await run(.lindex(key, index: index))
   }
-  /// Puts an element before or after another. `LINSERT`.
+  /// Puts an element before or after another. This is the command `LINSERT`.
   @discardableResult public func linsert(
     _ key: some KeyspaceBytes, `where`: LINSERT.Where, pivot: some KeyspaceBytes, element: some KeyspaceBytes
   ) async throws -> Int { try await run(.linsert(key, where: `where`, pivot: pivot, element: element)) }
-  /// Counts the elements of a list. `LLEN`.
+  /// Counts the elements of a list. This is the command `LLEN`.
   public func llen(_ key: some KeyspaceBytes) async throws -> Int { try await run(.llen(key)) }
-  /// Moves an element from an end of a list to an end of another. `LMOVE`.
+  /// Moves an element from an end of a list to an end of another. This is the command `LMOVE`.
   @_disfavoredOverload @discardableResult public func lmove(
     source: some KeyspaceBytes, destination: some KeyspaceBytes, wherefrom: LMOVE.Wherefrom, whereto: LMOVE.Whereto
   ) async throws -> Bytes? {
     try await run(.lmove(source: source, destination: destination, wherefrom: wherefrom, whereto: whereto))
   }
-  /// Takes elements from the first list that has any. `LMPOP`.
+  /// Takes elements from the first list that has any. This is the command `LMPOP`.
   @_disfavoredOverload @discardableResult public func lmpop(
     keys: [some KeyspaceBytes], `where`: LMPOP.Where, count: Int? = nil
-  )
-    async throws -> Popped<[Bytes]>?
-  { try await run(.lmpop(keys: keys, where: `where`, count: count)) }
-  /// Takes elements from the head of a list. `LPOP`.
+  ) async throws -> Popped<[Bytes]>? { try await run(.lmpop(keys: keys, where: `where`, count: count)) }
+  /// Takes elements from the head of a list. This is the command `LPOP`.
   @discardableResult public func lpop(_ key: some KeyspaceBytes, count: Int? = nil) async throws -> [Bytes] {
     try await run(.lpop(key, count: count))
   }
-  /// Finds where elements are in a list. `LPOS`.
+  /// Finds where elements are in a list. This is the command `LPOS`.
   public func lpos(
     _ key: some KeyspaceBytes, element: some KeyspaceBytes, rank: Int? = nil, numMatches: Int? = nil, len: Int? = nil
-  )
-    async throws -> [Int]
-  { try await run(.lpos(key, element: element, rank: rank, numMatches: numMatches, len: len)) }
-  /// Puts elements at the head of a list. `LPUSH`.
+  ) async throws -> [Int] { try await run(.lpos(key, element: element, rank: rank, numMatches: numMatches, len: len)) }
+  /// Puts elements at the head of a list. This is the command `LPUSH`.
   @discardableResult public func lpush(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) async throws -> Int {
     try await run(.lpush(key, elements: elements))
   }
-  /// Puts elements at the head of a list, if it exists. `LPUSHX`.
+  /// Puts elements at the head of a list, if it exists. This is the command `LPUSHX`.
   @discardableResult public func lpushx(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) async throws -> Int {
     try await run(.lpushx(key, elements: elements))
   }
-  /// Returns a part of a list. `LRANGE`.
+  /// Returns a part of a list. This is the command `LRANGE`.
   public func lrange(_ key: some KeyspaceBytes, start: Int, stop: Int) async throws -> [Bytes] {
     try await run(.lrange(key, start: start, stop: stop))
   }
-  /// Removes the elements that equal a value. `LREM`.
+  /// Removes the elements that equal a value. This is the command `LREM`.
   @discardableResult public func lrem(_ key: some KeyspaceBytes, count: Int, element: some KeyspaceBytes) async throws
     -> Int
-  {
-    try await run(.lrem(key, count: count, element: element))
-  }
-  /// Replaces the element at an index. `LSET`.
+  { try await run(.lrem(key, count: count, element: element)) }
+  /// Replaces the element at an index. This is the command `LSET`.
   public func lset(_ key: some KeyspaceBytes, index: Int, element: some KeyspaceBytes) async throws {
     try await run(.lset(key, index: index, element: element))
   }
-  /// Removes all but a part of a list. `LTRIM`.
+  /// Removes all but a part of a list. This is the command `LTRIM`.
   public func ltrim(_ key: some KeyspaceBytes, start: Int, stop: Int) async throws {
     try await run(.ltrim(key, start: start, stop: stop))
   }
-  /// Takes elements from the tail of a list. `RPOP`.
+  /// Takes elements from the tail of a list. This is the command `RPOP`.
   @discardableResult public func rpop(_ key: some KeyspaceBytes, count: Int? = nil) async throws -> [Bytes] {
     try await run(.rpop(key, count: count))
   }
-  /// Moves the last element of a list to the head of another. `RPOPLPUSH`.
+  /// Moves the last element of a list to the head of another. This is the command `RPOPLPUSH`.
   @_disfavoredOverload @discardableResult public func rpoplpush(
     source: some KeyspaceBytes, destination: some KeyspaceBytes
-  ) async throws
-    -> Bytes?
-  { try await run(.rpoplpush(source: source, destination: destination)) }
-  /// Puts elements at the tail of a list. `RPUSH`.
+  ) async throws -> Bytes? { try await run(.rpoplpush(source: source, destination: destination)) }
+  /// Puts elements at the tail of a list. This is the command `RPUSH`.
   @discardableResult public func rpush(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) async throws -> Int {
     try await run(.rpush(key, elements: elements))
   }
-  /// Puts elements at the tail of a list, if it exists. `RPUSHX`.
+  /// Puts elements at the tail of a list, if it exists. This is the command `RPUSHX`.
   @discardableResult public func rpushx(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) async throws -> Int {
     try await run(.rpushx(key, elements: elements))
   }
 }
 
 extension KeyspaceLeading {
-  /// Moves an element between lists, and waits for one if there is none. `BLMOVE`; see
+  /// Moves an element between lists, and waits for one if there is none. This is the command `BLMOVE`. See
   /// <doc:Messages#Wait-for-elements>.
   @_disfavoredOverload @discardableResult public func blmove(
     source: some KeyspaceBytes, destination: some KeyspaceBytes, wherefrom: BLMOVE.Wherefrom, whereto: BLMOVE.Whereto,
@@ -381,35 +355,29 @@ extension KeyspaceLeading {
   ) async throws -> Bytes? {
     try await executeWaiting(
       .init("BLMOVE").value(source).value(destination).part(wherefrom).part(whereto).value(timeout)
-    )
-    .asOptionalBytes()
+    ).asOptionalBytes()
   }
-  /// Takes elements from the first list that has any, and waits if none has. `BLMPOP`; see
+  /// Takes elements from the first list that has any, and waits if none has. This is the command `BLMPOP`. See
   /// <doc:Messages#Wait-for-elements>.
   @_disfavoredOverload @discardableResult public func blmpop(
     timeout: Double, keys: [some KeyspaceBytes], `where`: BLMPOP.Where, count: Int? = nil
   ) async throws -> Popped<[Bytes]>? {
     try await executeWaiting(
       .init("BLMPOP").value(timeout).value(keys.count).values(keys).part(`where`).part(count, after: "COUNT")
-    )
-    .asPoppedElements()
+    ).asPoppedElements()
   }
-  /// Takes the first element of the first list that has any, and waits if none has. `BLPOP`; see
+  /// Takes the first element of the first list that has any, and waits if none has. This is the command `BLPOP`. See
   /// <doc:Messages#Wait-for-elements>.
   @_disfavoredOverload @discardableResult public func blpop(keys: [some KeyspaceBytes], timeout: Double) async throws
     -> Popped<Bytes>?
-  {
-    try await executeWaiting(.init("BLPOP").values(keys).value(timeout)).asPoppedElement()
-  }
-  /// Takes the last element of the first list that has any, and waits if none has. `BRPOP`; see
+  { try await executeWaiting(.init("BLPOP").values(keys).value(timeout)).asPoppedElement() }
+  /// Takes the last element of the first list that has any, and waits if none has. This is the command `BRPOP`. See
   /// <doc:Messages#Wait-for-elements>.
   @_disfavoredOverload @discardableResult public func brpop(keys: [some KeyspaceBytes], timeout: Double) async throws
     -> Popped<Bytes>?
-  {
-    try await executeWaiting(.init("BRPOP").values(keys).value(timeout)).asPoppedElement()
-  }
-  /// Moves the last element of a list to the head of another, and waits for one if there is none. `BRPOPLPUSH`; see
-  /// <doc:Messages#Wait-for-elements>.
+  { try await executeWaiting(.init("BRPOP").values(keys).value(timeout)).asPoppedElement() }
+  /// Moves the last element of a list to the head of another, and waits for one if there is none. This is the command
+  /// `BRPOPLPUSH`. See <doc:Messages#Wait-for-elements>.
   @_disfavoredOverload @discardableResult public func brpoplpush(
     source: some KeyspaceBytes, destination: some KeyspaceBytes, timeout: Double
   ) async throws -> Bytes? {
@@ -418,94 +386,76 @@ extension KeyspaceLeading {
 }
 
 extension KeyspaceCommand {
-  /// Returns the element at an index. `LINDEX`.
+  /// Returns the element at an index. This is the command `LINDEX`.
   @_disfavoredOverload public static func lindex(_ key: some KeyspaceBytes, index: Int) -> Self where Value == Bytes? {
     Self(.init("LINDEX").value(key).value(index)) { try $0.asOptionalBytes() }
   }
-  /// Puts an element before or after another. `LINSERT`.
+  /// Puts an element before or after another. This is the command `LINSERT`.
   @_disfavoredOverload public static func linsert(
     _ key: some KeyspaceBytes, `where`: LINSERT.Where, pivot: some KeyspaceBytes, element: some KeyspaceBytes
   ) -> Self where Value == Int {
     Self(.init("LINSERT").value(key).part(`where`).value(pivot).value(element)) { try $0.asInteger() }
   }
-  /// Counts the elements of a list. `LLEN`.
+  /// Counts the elements of a list. This is the command `LLEN`.
   @_disfavoredOverload public static func llen(_ key: some KeyspaceBytes) -> Self where Value == Int {
     Self(.init("LLEN").value(key)) { try $0.asInteger() }
   }
-  /// Moves an element from an end of a list to an end of another. `LMOVE`.
+  /// Moves an element from an end of a list to an end of another. This is the command `LMOVE`.
   @_disfavoredOverload public static func lmove(
     source: some KeyspaceBytes, destination: some KeyspaceBytes, wherefrom: LMOVE.Wherefrom, whereto: LMOVE.Whereto
   ) -> Self where Value == Bytes? {
     Self(.init("LMOVE").value(source).value(destination).part(wherefrom).part(whereto)) { try $0.asOptionalBytes() }
   }
-  /// Takes elements from the first list that has any. `LMPOP`.
+  /// Takes elements from the first list that has any. This is the command `LMPOP`.
   @_disfavoredOverload public static func lmpop(keys: [some KeyspaceBytes], `where`: LMPOP.Where, count: Int? = nil)
-    -> Self
-  where Value == Popped<[Bytes]>? {
+    -> Self where Value == Popped<[Bytes]>?
+  {
     Self(.init("LMPOP").value(keys.count).values(keys).part(`where`).part(count, after: "COUNT")) {
       try $0.asPoppedElements()
     }
   }
-  /// Takes elements from the head of a list. `LPOP`.
+  /// Takes elements from the head of a list. This is the command `LPOP`.
   @_disfavoredOverload public static func lpop(_ key: some KeyspaceBytes, count: Int? = nil) -> Self
-  where Value == [Bytes] {
-    Self(.init("LPOP").value(key).part(count)) { try $0.asElements() }
-  }
-  /// Finds where elements are in a list. `LPOS`.
+  where Value == [Bytes] { Self(.init("LPOP").value(key).part(count)) { try $0.asElements() } }
+  /// Finds where elements are in a list. This is the command `LPOS`.
   @_disfavoredOverload public static func lpos(
     _ key: some KeyspaceBytes, element: some KeyspaceBytes, rank: Int? = nil, numMatches: Int? = nil, len: Int? = nil
   ) -> Self where Value == [Int] {
     Self(
       .init("LPOS").value(key).value(element).part(rank, after: "RANK").part(numMatches, after: "COUNT").part(
         len, after: "MAXLEN")
-    ) {
-      try $0.asIntegers()
-    }
+    ) { try $0.asIntegers() }
   }
-  /// Puts elements at the head of a list. `LPUSH`.
+  /// Puts elements at the head of a list. This is the command `LPUSH`.
   @_disfavoredOverload public static func lpush(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) -> Self
-  where Value == Int {
-    Self(.init("LPUSH").value(key).values(elements)) { try $0.asInteger() }
-  }
-  /// Puts elements at the head of a list, if it exists. `LPUSHX`.
+  where Value == Int { Self(.init("LPUSH").value(key).values(elements)) { try $0.asInteger() } }
+  /// Puts elements at the head of a list, if it exists. This is the command `LPUSHX`.
   @_disfavoredOverload public static func lpushx(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) -> Self
-  where Value == Int {
-    Self(.init("LPUSHX").value(key).values(elements)) { try $0.asInteger() }
-  }
-  /// Returns a part of a list. `LRANGE`.
+  where Value == Int { Self(.init("LPUSHX").value(key).values(elements)) { try $0.asInteger() } }
+  /// Returns a part of a list. This is the command `LRANGE`.
   @_disfavoredOverload public static func lrange(_ key: some KeyspaceBytes, start: Int, stop: Int) -> Self
-  where Value == [Bytes] {
-    Self(.init("LRANGE").value(key).value(start).value(stop)) { try $0.asBytesArray() }
-  }
-  /// Removes the elements that equal a value. `LREM`.
+  where Value == [Bytes] { Self(.init("LRANGE").value(key).value(start).value(stop)) { try $0.asBytesArray() } }
+  /// Removes the elements that equal a value. This is the command `LREM`.
   @_disfavoredOverload public static func lrem(_ key: some KeyspaceBytes, count: Int, element: some KeyspaceBytes)
-    -> Self
-  where Value == Int { Self(.init("LREM").value(key).value(count).value(element)) { try $0.asInteger() } }
-  /// Replaces the element at an index. `LSET`.
+    -> Self where Value == Int
+  { Self(.init("LREM").value(key).value(count).value(element)) { try $0.asInteger() } }
+  /// Replaces the element at an index. This is the command `LSET`.
   @_disfavoredOverload public static func lset(_ key: some KeyspaceBytes, index: Int, element: some KeyspaceBytes)
-    -> Self
-  where Value == Void { Self(.init("LSET").value(key).value(index).value(element)) { _ in } }
-  /// Removes all but a part of a list. `LTRIM`.
+    -> Self where Value == Void
+  { Self(.init("LSET").value(key).value(index).value(element)) { _ in } }
+  /// Removes all but a part of a list. This is the command `LTRIM`.
   @_disfavoredOverload public static func ltrim(_ key: some KeyspaceBytes, start: Int, stop: Int) -> Self
-  where Value == Void {
-    Self(.init("LTRIM").value(key).value(start).value(stop)) { _ in }
-  }
-  /// Takes elements from the tail of a list. `RPOP`.
+  where Value == Void { Self(.init("LTRIM").value(key).value(start).value(stop)) { _ in } }
+  /// Takes elements from the tail of a list. This is the command `RPOP`.
   @_disfavoredOverload public static func rpop(_ key: some KeyspaceBytes, count: Int? = nil) -> Self
-  where Value == [Bytes] {
-    Self(.init("RPOP").value(key).part(count)) { try $0.asElements() }
-  }
-  /// Moves the last element of a list to the head of another. `RPOPLPUSH`.
+  where Value == [Bytes] { Self(.init("RPOP").value(key).part(count)) { try $0.asElements() } }
+  /// Moves the last element of a list to the head of another. This is the command `RPOPLPUSH`.
   @_disfavoredOverload public static func rpoplpush(source: some KeyspaceBytes, destination: some KeyspaceBytes) -> Self
   where Value == Bytes? { Self(.init("RPOPLPUSH").value(source).value(destination)) { try $0.asOptionalBytes() } }
-  /// Puts elements at the tail of a list. `RPUSH`.
+  /// Puts elements at the tail of a list. This is the command `RPUSH`.
   @_disfavoredOverload public static func rpush(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) -> Self
-  where Value == Int {
-    Self(.init("RPUSH").value(key).values(elements)) { try $0.asInteger() }
-  }
-  /// Puts elements at the tail of a list, if it exists. `RPUSHX`.
+  where Value == Int { Self(.init("RPUSH").value(key).values(elements)) { try $0.asInteger() } }
+  /// Puts elements at the tail of a list, if it exists. This is the command `RPUSHX`.
   @_disfavoredOverload public static func rpushx(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) -> Self
-  where Value == Int {
-    Self(.init("RPUSHX").value(key).values(elements)) { try $0.asInteger() }
-  }
+  where Value == Int { Self(.init("RPUSHX").value(key).values(elements)) { try $0.asInteger() } }
 }

@@ -1,36 +1,37 @@
 // Generated from the command table. To update it, run `swift run tern-generate`.
 
-/// Options of `FUNCTION FLUSH`.
+/// The types of the options that the command `FUNCTION FLUSH` takes.
 public enum FUNCTIONFLUSH {
-  /// One of `ASYNC | SYNC`.
+  /// A choice between these options of `FUNCTION FLUSH`: `ASYNC | SYNC`.
   public enum FlushType: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `ASYNC`
+    /// Asks the server to free the memory in the background. This is `ASYNC` in the syntax of `FUNCTION FLUSH`.
     case async = "ASYNC"
-    /// `SYNC`
+    /// Asks the server to free the memory before it replies. This is `SYNC` in the syntax of `FUNCTION FLUSH`.
     case sync = "SYNC"
   }
 }
 
-/// Options of `FUNCTION RESTORE`.
+/// The types of the options that the command `FUNCTION RESTORE` takes.
 public enum FUNCTIONRESTORE {
-  /// One of `FLUSH | APPEND | REPLACE`.
+  /// A choice between these options of `FUNCTION RESTORE`: `FLUSH | APPEND | REPLACE`.
   public enum Policy: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `FLUSH`
+    /// Removes all existing libraries first. This is `FLUSH` in the syntax of `FUNCTION RESTORE`.
     case flush = "FLUSH"
-    /// `APPEND`
+    /// Adds the libraries, and fails if a name is already taken. This is `APPEND` in the syntax of `FUNCTION RESTORE`.
     case append = "APPEND"
-    /// `REPLACE`
+    /// Adds the libraries, and replaces existing libraries with the same names. This is `REPLACE` in the syntax of
+    /// `FUNCTION RESTORE`.
     case replace = "REPLACE"
   }
 }
 
-/// Options of `SCRIPT FLUSH`.
+/// The types of the options that the command `SCRIPT FLUSH` takes.
 public enum SCRIPTFLUSH {
-  /// One of `ASYNC | SYNC`.
+  /// A choice between these options of `SCRIPT FLUSH`: `ASYNC | SYNC`.
   public enum FlushType: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `ASYNC`
+    /// Asks the server to free the memory in the background. This is `ASYNC` in the syntax of `SCRIPT FLUSH`.
     case async = "ASYNC"
-    /// `SYNC`
+    /// Asks the server to free the memory before it replies. This is `SYNC` in the syntax of `SCRIPT FLUSH`.
     case sync = "SYNC"
   }
 }
@@ -38,289 +39,257 @@ public enum SCRIPTFLUSH {
 extension KeyspaceReading where Self: ~Copyable {
   /// Runs a script that only reads.
   ///
-  /// `EVAL_RO`, since Redis 7.0.0. Complexity: Depends on what it runs.
-  /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
+  /// This is the command `EVAL_RO`, available since Redis 7.0.0. Complexity: Depends on what it runs.
+  /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
   @_disfavoredOverload public func evalRo(script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
     throws(TernError) -> Reply
-  {
-    try run(.evalRo(script: script, keys: keys, args: args))
-  }
+  { try run(.evalRo(script: script, keys: keys, args: args)) }
 
   /// Runs a script that the server has and that only reads, by its SHA1.
   ///
-  /// `EVALSHA_RO`, since Redis 7.0.0. Complexity: Depends on what it runs.
-  /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
+  /// This is the command `EVALSHA_RO`, available since Redis 7.0.0. Complexity: Depends on what it runs.
+  /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
   @_disfavoredOverload public func evalshaRo(sha1: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
     throws(TernError) -> Reply
-  {
-    try run(.evalshaRo(sha1: sha1, keys: keys, args: args))
-  }
+  { try run(.evalshaRo(sha1: sha1, keys: keys, args: args)) }
 
   /// Calls a function that only reads.
   ///
-  /// `FCALL_RO`, since Redis 7.0.0. Complexity: Depends on what it runs.
-  /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
+  /// This is the command `FCALL_RO`, available since Redis 7.0.0. Complexity: Depends on what it runs.
+  /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
   @_disfavoredOverload public func fcallRo(function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
     throws(TernError) -> Reply
   { try run(.fcallRo(function: function, keys: keys, args: args)) }
 
   /// All libraries as bytes for `FUNCTION RESTORE`.
   ///
-  /// `FUNCTION DUMP`, since Redis 7.0.0. Complexity: O(N) in the functions.
-  /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
+  /// This is the command `FUNCTION DUMP`, available since Redis 7.0.0. Complexity: O(N) in the functions.
+  /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
   public func functionDump() throws(TernError) -> Bytes { try run(.functionDump()) }
 
   /// Lists the libraries.
   ///
-  /// `FUNCTION LIST`, since Redis 7.0.0. Complexity: O(N) in the functions.
-  /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
+  /// This is the command `FUNCTION LIST`, available since Redis 7.0.0. Complexity: O(N) in the functions.
+  /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
   public func functionList(libraryNamePattern: Bytes? = nil, withcode: Bool = false) throws(TernError)
     -> [FunctionLibraryInfo]
-  {
-    try run(.functionList(libraryNamePattern: libraryNamePattern, withcode: withcode))
-  }
+  { try run(.functionList(libraryNamePattern: libraryNamePattern, withcode: withcode)) }
 
   /// Says which scripts the server has.
   ///
-  /// `SCRIPT EXISTS`, since Redis 2.6.0. Complexity: O(N) in the scripts asked for.
-  /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
+  /// This is the command `SCRIPT EXISTS`, available since Redis 2.6.0. Complexity: O(N) in the scripts asked for.
+  /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
   public func scriptExists(sha1s: [some KeyspaceBytes]) throws(TernError) -> [Int] {
     try run(.scriptExists(sha1s: sha1s))
   }
 
   /// Forgets all scripts.
   ///
-  /// `SCRIPT FLUSH`, since Redis 2.6.0. Complexity: O(N) in the scripts.
-  /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
+  /// This is the command `SCRIPT FLUSH`, available since Redis 2.6.0. Complexity: O(N) in the scripts.
+  /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
   public func scriptFlush(flushType: SCRIPTFLUSH.FlushType? = nil) throws(TernError) {
     try run(.scriptFlush(flushType: flushType))
   }
 
   /// Keeps a script under its SHA1.
   ///
-  /// `SCRIPT LOAD`, since Redis 2.6.0. Complexity: O(N) in the bytes of the script.
-  /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
+  /// This is the command `SCRIPT LOAD`, available since Redis 2.6.0. Complexity: O(N) in the bytes of the script.
+  /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
   public func scriptLoad(script: some KeyspaceBytes) throws(TernError) -> Bytes { try run(.scriptLoad(script: script)) }
 
   /// The text of a script that the server has, by its SHA1.
   ///
-  /// `SCRIPT SHOW`, since Redis 8.0.0. Complexity: O(1).
-  /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
+  /// This is the command `SCRIPT SHOW`, available since Redis 8.0.0. Complexity: O(1).
+  /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
   public func scriptShow(sha1: some KeyspaceBytes) throws(TernError) -> Bytes { try run(.scriptShow(sha1: sha1)) }
 }
 
 extension KeyspaceWriting where Self: ~Copyable {
   /// Runs a script.
   ///
-  /// `EVAL`, since Redis 2.6.0. Complexity: Depends on what it runs.
-  /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
+  /// This is the command `EVAL`, available since Redis 2.6.0. Complexity: Depends on what it runs.
+  /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
   @_disfavoredOverload @discardableResult public func eval(
     script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []
-  )
-    throws(TernError) -> Reply
-  { try run(.eval(script: script, keys: keys, args: args)) }
+  ) throws(TernError) -> Reply { try run(.eval(script: script, keys: keys, args: args)) }
 
   /// Runs a script that the server has, by its SHA1.
   ///
-  /// `EVALSHA`, since Redis 2.6.0. Complexity: Depends on what it runs.
-  /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
+  /// This is the command `EVALSHA`, available since Redis 2.6.0. Complexity: Depends on what it runs.
+  /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
   @_disfavoredOverload @discardableResult public func evalsha(
     sha1: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []
-  )
-    throws(TernError) -> Reply
-  { try run(.evalsha(sha1: sha1, keys: keys, args: args)) }
+  ) throws(TernError) -> Reply { try run(.evalsha(sha1: sha1, keys: keys, args: args)) }
 
   /// Calls a function.
   ///
-  /// `FCALL`, since Redis 7.0.0. Complexity: Depends on what it runs.
-  /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
+  /// This is the command `FCALL`, available since Redis 7.0.0. Complexity: Depends on what it runs.
+  /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
   @_disfavoredOverload @discardableResult public func fcall(
     function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []
-  )
-    throws(TernError) -> Reply
-  { try run(.fcall(function: function, keys: keys, args: args)) }
+  ) throws(TernError) -> Reply { try run(.fcall(function: function, keys: keys, args: args)) }
 
   /// Removes a library.
   ///
-  /// `FUNCTION DELETE`, since Redis 7.0.0. Complexity: O(1).
-  /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
+  /// This is the command `FUNCTION DELETE`, available since Redis 7.0.0. Complexity: O(1).
+  /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
   public func functionDelete(libraryName: some KeyspaceBytes) throws(TernError) {
     try run(.functionDelete(libraryName: libraryName))
   }
 
   /// Removes all libraries.
   ///
-  /// `FUNCTION FLUSH`, since Redis 7.0.0. Complexity: O(N) in the functions.
-  /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
+  /// This is the command `FUNCTION FLUSH`, available since Redis 7.0.0. Complexity: O(N) in the functions.
+  /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
   public func functionFlush(flushType: FUNCTIONFLUSH.FlushType? = nil) throws(TernError) {
     try run(.functionFlush(flushType: flushType))
   }
 
   /// Adds a library.
   ///
-  /// `FUNCTION LOAD`, since Redis 7.0.0. Complexity: O(1), and what compiling takes.
-  /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
+  /// This is the command `FUNCTION LOAD`, available since Redis 7.0.0. Complexity: O(1), and what compiling takes.
+  /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
   @discardableResult public func functionLoad(replace: Bool = false, functionCode: some KeyspaceBytes) throws(TernError)
     -> Bytes
-  {
-    try run(.functionLoad(replace: replace, functionCode: functionCode))
-  }
+  { try run(.functionLoad(replace: replace, functionCode: functionCode)) }
 
   /// Adds the libraries of a dump.
   ///
-  /// `FUNCTION RESTORE`, since Redis 7.0.0. Complexity: O(N) in the functions.
-  /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
+  /// This is the command `FUNCTION RESTORE`, available since Redis 7.0.0. Complexity: O(N) in the functions.
+  /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
   public func functionRestore(serializedValue: some KeyspaceBytes, policy: FUNCTIONRESTORE.Policy? = nil)
     throws(TernError)
-  {
-    try run(.functionRestore(serializedValue: serializedValue, policy: policy))
-  }
+  { try run(.functionRestore(serializedValue: serializedValue, policy: policy)) }
 }
 
 extension Leader {
-  /// Runs a script. `EVAL`.
+  /// Runs a script. This is the command `EVAL`.
   @_disfavoredOverload @discardableResult public func eval(
     script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []
-  ) async throws
-    -> Reply
-  { try await run(.eval(script: script, keys: keys, args: args)) }
-  /// Runs a script that only reads. `EVAL_RO`.
+  ) async throws -> Reply { try await run(.eval(script: script, keys: keys, args: args)) }
+  /// Runs a script that only reads. This is the command `EVAL_RO`.
   @_disfavoredOverload public func evalRo(script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
     async throws -> Reply
-  {
-    try await run(.evalRo(script: script, keys: keys, args: args))
-  }
-  /// Runs a script that the server has, by its SHA1. `EVALSHA`.
+  { try await run(.evalRo(script: script, keys: keys, args: args)) }
+  /// Runs a script that the server has, by its SHA1. This is the command `EVALSHA`.
   @_disfavoredOverload @discardableResult public func evalsha(
     sha1: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []
-  ) async throws
-    -> Reply
-  { try await run(.evalsha(sha1: sha1, keys: keys, args: args)) }
-  /// Runs a script that the server has and that only reads, by its SHA1. `EVALSHA_RO`.
+  ) async throws -> Reply { try await run(.evalsha(sha1: sha1, keys: keys, args: args)) }
+  /// Runs a script that the server has and that only reads, by its SHA1. This is the command `EVALSHA_RO`.
   @_disfavoredOverload public func evalshaRo(sha1: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
     async throws -> Reply
-  {
-    try await run(.evalshaRo(sha1: sha1, keys: keys, args: args))
-  }
-  /// Calls a function. `FCALL`.
+  { try await run(.evalshaRo(sha1: sha1, keys: keys, args: args)) }
+  /// Calls a function. This is the command `FCALL`.
   @_disfavoredOverload @discardableResult public func fcall(
     function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []
-  )
-    async throws -> Reply
-  { try await run(.fcall(function: function, keys: keys, args: args)) }
-  /// Calls a function that only reads. `FCALL_RO`.
+  ) async throws -> Reply { try await run(.fcall(function: function, keys: keys, args: args)) }
+  /// Calls a function that only reads. This is the command `FCALL_RO`.
   @_disfavoredOverload public func fcallRo(function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
     async throws -> Reply
-  {
-    try await run(.fcallRo(function: function, keys: keys, args: args))
-  }
-  /// Removes a library. `FUNCTION DELETE`.
+  { try await run(.fcallRo(function: function, keys: keys, args: args)) }
+  /// Removes a library. This is the command `FUNCTION DELETE`.
   public func functionDelete(libraryName: some KeyspaceBytes) async throws {
     try await run(.functionDelete(libraryName: libraryName))
   }
-  /// All libraries as bytes for `FUNCTION RESTORE`. `FUNCTION DUMP`.
+  /// All libraries as bytes for `FUNCTION RESTORE`. This is the command `FUNCTION DUMP`.
   public func functionDump() async throws -> Bytes { try await run(.functionDump()) }
-  /// Removes all libraries. `FUNCTION FLUSH`.
+  /// Removes all libraries. This is the command `FUNCTION FLUSH`.
   public func functionFlush(flushType: FUNCTIONFLUSH.FlushType? = nil) async throws {
     try await run(.functionFlush(flushType: flushType))
   }
-  /// Lists the libraries. `FUNCTION LIST`.
+  /// Lists the libraries. This is the command `FUNCTION LIST`.
   public func functionList(libraryNamePattern: Bytes? = nil, withcode: Bool = false) async throws
     -> [FunctionLibraryInfo]
-  {
-    try await run(.functionList(libraryNamePattern: libraryNamePattern, withcode: withcode))
-  }
-  /// Adds a library. `FUNCTION LOAD`.
+  { try await run(.functionList(libraryNamePattern: libraryNamePattern, withcode: withcode)) }
+  /// Adds a library. This is the command `FUNCTION LOAD`.
   @discardableResult public func functionLoad(replace: Bool = false, functionCode: some KeyspaceBytes) async throws
     -> Bytes
-  {
-    try await run(.functionLoad(replace: replace, functionCode: functionCode))
-  }
-  /// Adds the libraries of a dump. `FUNCTION RESTORE`.
+  { try await run(.functionLoad(replace: replace, functionCode: functionCode)) }
+  /// Adds the libraries of a dump. This is the command `FUNCTION RESTORE`.
   public func functionRestore(serializedValue: some KeyspaceBytes, policy: FUNCTIONRESTORE.Policy? = nil) async throws {
     try await run(.functionRestore(serializedValue: serializedValue, policy: policy))
   }
-  /// Says which scripts the server has. `SCRIPT EXISTS`.
+  /// Says which scripts the server has. This is the command `SCRIPT EXISTS`.
   public func scriptExists(sha1s: [some KeyspaceBytes]) async throws -> [Int] {
     try await run(.scriptExists(sha1s: sha1s))
   }
-  /// Forgets all scripts. `SCRIPT FLUSH`.
+  /// Forgets all scripts. This is the command `SCRIPT FLUSH`.
   public func scriptFlush(flushType: SCRIPTFLUSH.FlushType? = nil) async throws {
     try await run(.scriptFlush(flushType: flushType))
   }
-  /// Keeps a script under its SHA1. `SCRIPT LOAD`.
+  /// Keeps a script under its SHA1. This is the command `SCRIPT LOAD`.
   public func scriptLoad(script: some KeyspaceBytes) async throws -> Bytes {
     try await run(.scriptLoad(script: script))
   }
-  /// The text of a script that the server has, by its SHA1. `SCRIPT SHOW`.
+  /// The text of a script that the server has, by its SHA1. This is the command `SCRIPT SHOW`.
   public func scriptShow(sha1: some KeyspaceBytes) async throws -> Bytes { try await run(.scriptShow(sha1: sha1)) }
 }
 
 extension KeyspaceCommand {
-  /// Runs a script. `EVAL`.
+  /// Runs a script. This is the command `EVAL`.
   @_disfavoredOverload public static func eval(script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
-    -> Self
-  where Value == Reply { Self(.init("EVAL").value(script).value(keys.count).parts(keys).parts(args)) { $0 } }
-  /// Runs a script that only reads. `EVAL_RO`.
+    -> Self where Value == Reply
+  { Self(.init("EVAL").value(script).value(keys.count).parts(keys).parts(args)) { $0 } }
+  /// Runs a script that only reads. This is the command `EVAL_RO`.
   @_disfavoredOverload public static func evalRo(script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
-    -> Self
-  where Value == Reply { Self(.init("EVAL_RO").value(script).value(keys.count).parts(keys).parts(args)) { $0 } }
-  /// Runs a script that the server has, by its SHA1. `EVALSHA`.
+    -> Self where Value == Reply
+  { Self(.init("EVAL_RO").value(script).value(keys.count).parts(keys).parts(args)) { $0 } }
+  /// Runs a script that the server has, by its SHA1. This is the command `EVALSHA`.
   @_disfavoredOverload public static func evalsha(sha1: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
-    -> Self
-  where Value == Reply { Self(.init("EVALSHA").value(sha1).value(keys.count).parts(keys).parts(args)) { $0 } }
-  /// Runs a script that the server has and that only reads, by its SHA1. `EVALSHA_RO`.
+    -> Self where Value == Reply
+  { Self(.init("EVALSHA").value(sha1).value(keys.count).parts(keys).parts(args)) { $0 } }
+  /// Runs a script that the server has and that only reads, by its SHA1. This is the command `EVALSHA_RO`.
   @_disfavoredOverload public static func evalshaRo(sha1: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
-    -> Self
-  where Value == Reply { Self(.init("EVALSHA_RO").value(sha1).value(keys.count).parts(keys).parts(args)) { $0 } }
-  /// Calls a function. `FCALL`.
+    -> Self where Value == Reply
+  { Self(.init("EVALSHA_RO").value(sha1).value(keys.count).parts(keys).parts(args)) { $0 } }
+  /// Calls a function. This is the command `FCALL`.
   @_disfavoredOverload public static func fcall(function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
-    -> Self
-  where Value == Reply { Self(.init("FCALL").value(function).value(keys.count).parts(keys).parts(args)) { $0 } }
-  /// Calls a function that only reads. `FCALL_RO`.
+    -> Self where Value == Reply
+  { Self(.init("FCALL").value(function).value(keys.count).parts(keys).parts(args)) { $0 } }
+  /// Calls a function that only reads. This is the command `FCALL_RO`.
   @_disfavoredOverload public static func fcallRo(function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
-    -> Self
-  where Value == Reply { Self(.init("FCALL_RO").value(function).value(keys.count).parts(keys).parts(args)) { $0 } }
-  /// Removes a library. `FUNCTION DELETE`.
+    -> Self where Value == Reply
+  { Self(.init("FCALL_RO").value(function).value(keys.count).parts(keys).parts(args)) { $0 } }
+  /// Removes a library. This is the command `FUNCTION DELETE`.
   public static func functionDelete(libraryName: some KeyspaceBytes) -> Self where Value == Void {
     Self(.init("FUNCTION").word("DELETE").value(libraryName)) { _ in }
   }
-  /// All libraries as bytes for `FUNCTION RESTORE`. `FUNCTION DUMP`.
+  /// All libraries as bytes for `FUNCTION RESTORE`. This is the command `FUNCTION DUMP`.
   public static func functionDump() -> Self where Value == Bytes {
     Self(.init("FUNCTION").word("DUMP")) { try $0.asBytes() }
   }
-  /// Removes all libraries. `FUNCTION FLUSH`.
+  /// Removes all libraries. This is the command `FUNCTION FLUSH`.
   public static func functionFlush(flushType: FUNCTIONFLUSH.FlushType? = nil) -> Self where Value == Void {
     Self(.init("FUNCTION").word("FLUSH").part(flushType)) { _ in }
   }
-  /// Lists the libraries. `FUNCTION LIST`.
+  /// Lists the libraries. This is the command `FUNCTION LIST`.
   public static func functionList(libraryNamePattern: Bytes? = nil, withcode: Bool = false) -> Self
   where Value == [FunctionLibraryInfo] {
     Self(.init("FUNCTION").word("LIST").part(libraryNamePattern, after: "LIBRARYNAME").word("WITHCODE", if: withcode)) {
       try $0.asFunctionLibraries()
     }
   }
-  /// Adds a library. `FUNCTION LOAD`.
+  /// Adds a library. This is the command `FUNCTION LOAD`.
   public static func functionLoad(replace: Bool = false, functionCode: some KeyspaceBytes) -> Self
   where Value == Bytes {
     Self(.init("FUNCTION").word("LOAD").word("REPLACE", if: replace).value(functionCode)) { try $0.asBytes() }
   }
-  /// Adds the libraries of a dump. `FUNCTION RESTORE`.
+  /// Adds the libraries of a dump. This is the command `FUNCTION RESTORE`.
   public static func functionRestore(serializedValue: some KeyspaceBytes, policy: FUNCTIONRESTORE.Policy? = nil) -> Self
   where Value == Void { Self(.init("FUNCTION").word("RESTORE").value(serializedValue).part(policy)) { _ in } }
-  /// Says which scripts the server has. `SCRIPT EXISTS`.
+  /// Says which scripts the server has. This is the command `SCRIPT EXISTS`.
   public static func scriptExists(sha1s: [some KeyspaceBytes]) -> Self where Value == [Int] {
     Self(.init("SCRIPT").word("EXISTS").values(sha1s)) { try $0.asIntegerArray() }
   }
-  /// Forgets all scripts. `SCRIPT FLUSH`.
+  /// Forgets all scripts. This is the command `SCRIPT FLUSH`.
   public static func scriptFlush(flushType: SCRIPTFLUSH.FlushType? = nil) -> Self where Value == Void {
     Self(.init("SCRIPT").word("FLUSH").part(flushType)) { _ in }
   }
-  /// Keeps a script under its SHA1. `SCRIPT LOAD`.
+  /// Keeps a script under its SHA1. This is the command `SCRIPT LOAD`.
   public static func scriptLoad(script: some KeyspaceBytes) -> Self where Value == Bytes {
     Self(.init("SCRIPT").word("LOAD").value(script)) { try $0.asBytes() }
   }
-  /// The text of a script that the server has, by its SHA1. `SCRIPT SHOW`.
+  /// The text of a script that the server has, by its SHA1. This is the command `SCRIPT SHOW`.
   public static func scriptShow(sha1: some KeyspaceBytes) -> Self where Value == Bytes {
     Self(.init("SCRIPT").word("SHOW").value(sha1)) { try $0.asBytes() }
   }

@@ -1,53 +1,53 @@
 // Generated from the command table. To update it, run `swift run tern-generate`.
 
-/// Options of `ZINTER`.
+/// The types of the options that the command `ZINTER` takes.
 public enum ZINTER {
-  /// One of `SUM | MIN | MAX`.
+  /// A choice between these options of `ZINTER`: `SUM | MIN | MAX`.
   public enum Aggregate: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `SUM`
+    /// Gives each member the sum of its scores. This is `SUM` in the syntax of `ZINTER`.
     case sum = "SUM"
-    /// `MIN`
+    /// Gives each member the lowest of its scores. This is `MIN` in the syntax of `ZINTER`.
     case min = "MIN"
-    /// `MAX`
+    /// Gives each member the highest of its scores. This is `MAX` in the syntax of `ZINTER`.
     case max = "MAX"
   }
 }
 
-/// Options of `ZINTERSTORE`.
+/// The types of the options that the command `ZINTERSTORE` takes.
 public enum ZINTERSTORE {
-  /// One of `SUM | MIN | MAX`.
+  /// A choice between these options of `ZINTERSTORE`: `SUM | MIN | MAX`.
   public enum Aggregate: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `SUM`
+    /// Gives each member the sum of its scores. This is `SUM` in the syntax of `ZINTERSTORE`.
     case sum = "SUM"
-    /// `MIN`
+    /// Gives each member the lowest of its scores. This is `MIN` in the syntax of `ZINTERSTORE`.
     case min = "MIN"
-    /// `MAX`
+    /// Gives each member the highest of its scores. This is `MAX` in the syntax of `ZINTERSTORE`.
     case max = "MAX"
   }
 }
 
-/// Options of `ZUNION`.
+/// The types of the options that the command `ZUNION` takes.
 public enum ZUNION {
-  /// One of `SUM | MIN | MAX`.
+  /// A choice between these options of `ZUNION`: `SUM | MIN | MAX`.
   public enum Aggregate: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `SUM`
+    /// Gives each member the sum of its scores. This is `SUM` in the syntax of `ZUNION`.
     case sum = "SUM"
-    /// `MIN`
+    /// Gives each member the lowest of its scores. This is `MIN` in the syntax of `ZUNION`.
     case min = "MIN"
-    /// `MAX`
+    /// Gives each member the highest of its scores. This is `MAX` in the syntax of `ZUNION`.
     case max = "MAX"
   }
 }
 
-/// Options of `ZUNIONSTORE`.
+/// The types of the options that the command `ZUNIONSTORE` takes.
 public enum ZUNIONSTORE {
-  /// One of `SUM | MIN | MAX`.
+  /// A choice between these options of `ZUNIONSTORE`: `SUM | MIN | MAX`.
   public enum Aggregate: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `SUM`
+    /// Gives each member the sum of its scores. This is `SUM` in the syntax of `ZUNIONSTORE`.
     case sum = "SUM"
-    /// `MIN`
+    /// Gives each member the lowest of its scores. This is `MIN` in the syntax of `ZUNIONSTORE`.
     case min = "MIN"
-    /// `MAX`
+    /// Gives each member the highest of its scores. This is `MAX` in the syntax of `ZUNIONSTORE`.
     case max = "MAX"
   }
 }
@@ -55,17 +55,17 @@ public enum ZUNIONSTORE {
 extension KeyspaceReading where Self: ~Copyable {
   /// Returns the members of the first sorted set that no other has.
   ///
-  /// `ZDIFF`, since Redis 6.2.0. Complexity: O(L + (N-K) log N): L members in all, N in the first set, K in the result.
+  /// This is the command `ZDIFF`, available since Redis 6.2.0. Complexity: O(L + (N-K) log N): L members in all, N in
+  /// the first set, K in the result.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @_disfavoredOverload public func zdiff(keys: [some KeyspaceBytes], withscores: Bool = false) throws(TernError)
     -> SortedSetMembers
-  {
-    try run(.zdiff(keys: keys, withscores: withscores))
-  }
+  { try run(.zdiff(keys: keys, withscores: withscores)) }
 
   /// Returns the members that all sorted sets have.
   ///
-  /// `ZINTER`, since Redis 6.2.0. Complexity: O(N*K + M log M): N members of the smallest set, K sets, M in the result.
+  /// This is the command `ZINTER`, available since Redis 6.2.0. Complexity: O(N*K + M log M): N members of the smallest
+  /// set, K sets, M in the result.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @_disfavoredOverload public func zinter(
     keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZINTER.Aggregate? = nil, withscores: Bool = false
@@ -75,7 +75,8 @@ extension KeyspaceReading where Self: ~Copyable {
 
   /// Counts the members that all sorted sets have.
   ///
-  /// `ZINTERCARD`, since Redis 7.0.0. Complexity: O(N*K): N members of the smallest set, K sets.
+  /// This is the command `ZINTERCARD`, available since Redis 7.0.0. Complexity: O(N*K): N members of the smallest set,
+  /// K sets.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @_disfavoredOverload public func zintercard(keys: [some KeyspaceBytes], limit: Int? = nil) throws(TernError) -> Int {
     try run(.zintercard(keys: keys, limit: limit))
@@ -83,7 +84,8 @@ extension KeyspaceReading where Self: ~Copyable {
 
   /// Returns the members that any of the sorted sets has.
   ///
-  /// `ZUNION`, since Redis 6.2.0. Complexity: O(N + M log M): N members in all sets, M in the result.
+  /// This is the command `ZUNION`, available since Redis 6.2.0. Complexity: O(N + M log M): N members in all sets, M in
+  /// the result.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @_disfavoredOverload public func zunion(
     keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZUNION.Aggregate? = nil, withscores: Bool = false
@@ -95,19 +97,17 @@ extension KeyspaceReading where Self: ~Copyable {
 extension KeyspaceWriting where Self: ~Copyable {
   /// Keeps the members of the first sorted set that no other has.
   ///
-  /// `ZDIFFSTORE`, since Redis 6.2.0. Complexity: O(L + (N-K) log N): L members in all, N in the first set, K in the
-  /// result.
+  /// This is the command `ZDIFFSTORE`, available since Redis 6.2.0. Complexity: O(L + (N-K) log N): L members in all, N
+  /// in the first set, K in the result.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @_disfavoredOverload @discardableResult public func zdiffstore(
     destination: some KeyspaceBytes, keys: [some KeyspaceBytes]
-  )
-    throws(TernError) -> Int
-  { try run(.zdiffstore(destination: destination, keys: keys)) }
+  ) throws(TernError) -> Int { try run(.zdiffstore(destination: destination, keys: keys)) }
 
   /// Keeps the members that all sorted sets have.
   ///
-  /// `ZINTERSTORE`, since Redis 2.0.0. Complexity: O(N*K + M log M): N members of the smallest set, K sets, M in the
-  /// result.
+  /// This is the command `ZINTERSTORE`, available since Redis 2.0.0. Complexity: O(N*K + M log M): N members of the
+  /// smallest set, K sets, M in the result.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @_disfavoredOverload @discardableResult public func zinterstore(
     destination: some KeyspaceBytes, keys: [some KeyspaceBytes], weights: [Int] = [],
@@ -118,7 +118,8 @@ extension KeyspaceWriting where Self: ~Copyable {
 
   /// Keeps the members that any of the sorted sets has.
   ///
-  /// `ZUNIONSTORE`, since Redis 2.0.0. Complexity: O(N + M log M): N members in all sets, M in the result.
+  /// This is the command `ZUNIONSTORE`, available since Redis 2.0.0. Complexity: O(N + M log M): N members in all sets,
+  /// M in the result.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @_disfavoredOverload @discardableResult public func zunionstore(
     destination: some KeyspaceBytes, keys: [some KeyspaceBytes], weights: [Int] = [],
@@ -129,42 +130,38 @@ extension KeyspaceWriting where Self: ~Copyable {
 }
 
 extension Leader {
-  /// Returns the members of the first sorted set that no other has. `ZDIFF`.
+  /// Returns the members of the first sorted set that no other has. This is the command `ZDIFF`.
   @_disfavoredOverload public func zdiff(keys: [some KeyspaceBytes], withscores: Bool = false) async throws
     -> SortedSetMembers
-  {
-    try await run(.zdiff(keys: keys, withscores: withscores))
-  }
-  /// Keeps the members of the first sorted set that no other has. `ZDIFFSTORE`.
+  { try await run(.zdiff(keys: keys, withscores: withscores)) }
+  /// Keeps the members of the first sorted set that no other has. This is the command `ZDIFFSTORE`.
   @_disfavoredOverload @discardableResult public func zdiffstore(
     destination: some KeyspaceBytes, keys: [some KeyspaceBytes]
-  ) async throws
-    -> Int
-  { try await run(.zdiffstore(destination: destination, keys: keys)) }
-  /// Returns the members that all sorted sets have. `ZINTER`.
+  ) async throws -> Int { try await run(.zdiffstore(destination: destination, keys: keys)) }
+  /// Returns the members that all sorted sets have. This is the command `ZINTER`.
   @_disfavoredOverload public func zinter(
     keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZINTER.Aggregate? = nil, withscores: Bool = false
   ) async throws -> SortedSetMembers {
     try await run(.zinter(keys: keys, weights: weights, aggregate: aggregate, withscores: withscores))
   }
-  /// Counts the members that all sorted sets have. `ZINTERCARD`.
+  /// Counts the members that all sorted sets have. This is the command `ZINTERCARD`.
   @_disfavoredOverload public func zintercard(keys: [some KeyspaceBytes], limit: Int? = nil) async throws -> Int {
     try await run(.zintercard(keys: keys, limit: limit))
   }
-  /// Keeps the members that all sorted sets have. `ZINTERSTORE`.
+  /// Keeps the members that all sorted sets have. This is the command `ZINTERSTORE`.
   @_disfavoredOverload @discardableResult public func zinterstore(
     destination: some KeyspaceBytes, keys: [some KeyspaceBytes], weights: [Int] = [],
     aggregate: ZINTERSTORE.Aggregate? = nil
   ) async throws -> Int {
     try await run(.zinterstore(destination: destination, keys: keys, weights: weights, aggregate: aggregate))
   }
-  /// Returns the members that any of the sorted sets has. `ZUNION`.
+  /// Returns the members that any of the sorted sets has. This is the command `ZUNION`.
   @_disfavoredOverload public func zunion(
     keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZUNION.Aggregate? = nil, withscores: Bool = false
   ) async throws -> SortedSetMembers {
     try await run(.zunion(keys: keys, weights: weights, aggregate: aggregate, withscores: withscores))
   }
-  /// Keeps the members that any of the sorted sets has. `ZUNIONSTORE`.
+  /// Keeps the members that any of the sorted sets has. This is the command `ZUNIONSTORE`.
   @_disfavoredOverload @discardableResult public func zunionstore(
     destination: some KeyspaceBytes, keys: [some KeyspaceBytes], weights: [Int] = [],
     aggregate: ZUNIONSTORE.Aggregate? = nil
@@ -174,36 +171,33 @@ extension Leader {
 }
 
 extension KeyspaceCommand {
-  /// Returns the members of the first sorted set that no other has. `ZDIFF`.
+  /// Returns the members of the first sorted set that no other has. This is the command `ZDIFF`.
   @_disfavoredOverload public static func zdiff(keys: [some KeyspaceBytes], withscores: Bool = false) -> Self
   where Value == SortedSetMembers {
     Self(.init("ZDIFF").value(keys.count).values(keys).word("WITHSCORES", if: withscores)) {
       try $0.asSortedSetMembers(hasScores: withscores)
     }
   }
-  /// Keeps the members of the first sorted set that no other has. `ZDIFFSTORE`.
+  /// Keeps the members of the first sorted set that no other has. This is the command `ZDIFFSTORE`.
   @_disfavoredOverload public static func zdiffstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes])
-    -> Self
-  where Value == Int {
-    Self(.init("ZDIFFSTORE").value(destination).value(keys.count).values(keys)) { try $0.asInteger() }
-  }
-  /// Returns the members that all sorted sets have. `ZINTER`.
+    -> Self where Value == Int
+  { Self(.init("ZDIFFSTORE").value(destination).value(keys.count).values(keys)) { try $0.asInteger() } }
+  /// Returns the members that all sorted sets have. This is the command `ZINTER`.
   @_disfavoredOverload public static func zinter(
     keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZINTER.Aggregate? = nil, withscores: Bool = false
   ) -> Self where Value == SortedSetMembers {
     Self(
       .init("ZINTER").value(keys.count).values(keys).parts(weights, after: "WEIGHTS").part(
         aggregate, after: "AGGREGATE"
-      ).word(
-        "WITHSCORES", if: withscores)
+      ).word("WITHSCORES", if: withscores)
     ) { try $0.asSortedSetMembers(hasScores: withscores) }
   }
-  /// Counts the members that all sorted sets have. `ZINTERCARD`.
+  /// Counts the members that all sorted sets have. This is the command `ZINTERCARD`.
   @_disfavoredOverload public static func zintercard(keys: [some KeyspaceBytes], limit: Int? = nil) -> Self
   where Value == Int {
     Self(.init("ZINTERCARD").value(keys.count).values(keys).part(limit, after: "LIMIT")) { try $0.asInteger() }
   }
-  /// Keeps the members that all sorted sets have. `ZINTERSTORE`.
+  /// Keeps the members that all sorted sets have. This is the command `ZINTERSTORE`.
   @_disfavoredOverload public static func zinterstore(
     destination: some KeyspaceBytes, keys: [some KeyspaceBytes], weights: [Int] = [],
     aggregate: ZINTERSTORE.Aggregate? = nil
@@ -213,18 +207,17 @@ extension KeyspaceCommand {
         aggregate, after: "AGGREGATE")
     ) { try $0.asInteger() }
   }
-  /// Returns the members that any of the sorted sets has. `ZUNION`.
+  /// Returns the members that any of the sorted sets has. This is the command `ZUNION`.
   @_disfavoredOverload public static func zunion(
     keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZUNION.Aggregate? = nil, withscores: Bool = false
   ) -> Self where Value == SortedSetMembers {
     Self(
       .init("ZUNION").value(keys.count).values(keys).parts(weights, after: "WEIGHTS").part(
         aggregate, after: "AGGREGATE"
-      ).word(
-        "WITHSCORES", if: withscores)
+      ).word("WITHSCORES", if: withscores)
     ) { try $0.asSortedSetMembers(hasScores: withscores) }
   }
-  /// Keeps the members that any of the sorted sets has. `ZUNIONSTORE`.
+  /// Keeps the members that any of the sorted sets has. This is the command `ZUNIONSTORE`.
   @_disfavoredOverload public static func zunionstore(
     destination: some KeyspaceBytes, keys: [some KeyspaceBytes], weights: [Int] = [],
     aggregate: ZUNIONSTORE.Aggregate? = nil

@@ -1,22 +1,23 @@
 // Generated from the command table. To update it, run `swift run tern-generate`.
 
-/// Options of `ZRANGE`.
+/// The types of the options that the command `ZRANGE` takes.
 public enum ZRANGE {
-  /// One of `BYSCORE | BYLEX`.
+  /// A choice between these options of `ZRANGE`: `BYSCORE | BYLEX`.
   public enum Sortby: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `BYSCORE`
+    /// Interprets the bounds of the range as scores. This is `BYSCORE` in the syntax of `ZRANGE`.
     case byscore = "BYSCORE"
-    /// `BYLEX`
+    /// Interprets the bounds of the range as members, in lexicographic order. This is `BYLEX` in the syntax of
+    /// `ZRANGE`.
     case bylex = "BYLEX"
   }
 
-  /// `offset count`
+  /// Arguments that `ZRANGE` takes together: `offset count`.
   public struct Limit: KeyspaceRequestPart, Hashable, Sendable {
-    /// `offset`
+    /// The number of results to skip. This is `offset` in the syntax of `ZRANGE`.
     public var offset: Int
-    /// `count`
+    /// The maximum number of results to return. This is `count` in the syntax of `ZRANGE`.
     public var count: Int
-    /// `offset count`
+    /// Creates the arguments `offset count` of `ZRANGE`.
     public init(offset: Int, count: Int) {
       self.offset = offset
       self.count = count
@@ -25,15 +26,15 @@ public enum ZRANGE {
   }
 }
 
-/// Options of `ZRANGEBYLEX`.
+/// The types of the options that the command `ZRANGEBYLEX` takes.
 public enum ZRANGEBYLEX {
-  /// `offset count`
+  /// Arguments that `ZRANGEBYLEX` takes together: `offset count`.
   public struct Limit: KeyspaceRequestPart, Hashable, Sendable {
-    /// `offset`
+    /// The number of results to skip. This is `offset` in the syntax of `ZRANGEBYLEX`.
     public var offset: Int
-    /// `count`
+    /// The maximum number of results to return. This is `count` in the syntax of `ZRANGEBYLEX`.
     public var count: Int
-    /// `offset count`
+    /// Creates the arguments `offset count` of `ZRANGEBYLEX`.
     public init(offset: Int, count: Int) {
       self.offset = offset
       self.count = count
@@ -42,15 +43,15 @@ public enum ZRANGEBYLEX {
   }
 }
 
-/// Options of `ZRANGEBYSCORE`.
+/// The types of the options that the command `ZRANGEBYSCORE` takes.
 public enum ZRANGEBYSCORE {
-  /// `offset count`
+  /// Arguments that `ZRANGEBYSCORE` takes together: `offset count`.
   public struct Limit: KeyspaceRequestPart, Hashable, Sendable {
-    /// `offset`
+    /// The number of results to skip. This is `offset` in the syntax of `ZRANGEBYSCORE`.
     public var offset: Int
-    /// `count`
+    /// The maximum number of results to return. This is `count` in the syntax of `ZRANGEBYSCORE`.
     public var count: Int
-    /// `offset count`
+    /// Creates the arguments `offset count` of `ZRANGEBYSCORE`.
     public init(offset: Int, count: Int) {
       self.offset = offset
       self.count = count
@@ -59,23 +60,24 @@ public enum ZRANGEBYSCORE {
   }
 }
 
-/// Options of `ZRANGESTORE`.
+/// The types of the options that the command `ZRANGESTORE` takes.
 public enum ZRANGESTORE {
-  /// One of `BYSCORE | BYLEX`.
+  /// A choice between these options of `ZRANGESTORE`: `BYSCORE | BYLEX`.
   public enum Sortby: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `BYSCORE`
+    /// Interprets the bounds of the range as scores. This is `BYSCORE` in the syntax of `ZRANGESTORE`.
     case byscore = "BYSCORE"
-    /// `BYLEX`
+    /// Interprets the bounds of the range as members, in lexicographic order. This is `BYLEX` in the syntax of
+    /// `ZRANGESTORE`.
     case bylex = "BYLEX"
   }
 
-  /// `offset count`
+  /// Arguments that `ZRANGESTORE` takes together: `offset count`.
   public struct Limit: KeyspaceRequestPart, Hashable, Sendable {
-    /// `offset`
+    /// The number of results to skip. This is `offset` in the syntax of `ZRANGESTORE`.
     public var offset: Int
-    /// `count`
+    /// The maximum number of results to return. This is `count` in the syntax of `ZRANGESTORE`.
     public var count: Int
-    /// `offset count`
+    /// Creates the arguments `offset count` of `ZRANGESTORE`.
     public init(offset: Int, count: Int) {
       self.offset = offset
       self.count = count
@@ -84,15 +86,15 @@ public enum ZRANGESTORE {
   }
 }
 
-/// Options of `ZREVRANGEBYLEX`.
+/// The types of the options that the command `ZREVRANGEBYLEX` takes.
 public enum ZREVRANGEBYLEX {
-  /// `offset count`
+  /// Arguments that `ZREVRANGEBYLEX` takes together: `offset count`.
   public struct Limit: KeyspaceRequestPart, Hashable, Sendable {
-    /// `offset`
+    /// The number of results to skip. This is `offset` in the syntax of `ZREVRANGEBYLEX`.
     public var offset: Int
-    /// `count`
+    /// The maximum number of results to return. This is `count` in the syntax of `ZREVRANGEBYLEX`.
     public var count: Int
-    /// `offset count`
+    /// Creates the arguments `offset count` of `ZREVRANGEBYLEX`.
     public init(offset: Int, count: Int) {
       self.offset = offset
       self.count = count
@@ -101,15 +103,15 @@ public enum ZREVRANGEBYLEX {
   }
 }
 
-/// Options of `ZREVRANGEBYSCORE`.
+/// The types of the options that the command `ZREVRANGEBYSCORE` takes.
 public enum ZREVRANGEBYSCORE {
-  /// `offset count`
+  /// Arguments that `ZREVRANGEBYSCORE` takes together: `offset count`.
   public struct Limit: KeyspaceRequestPart, Hashable, Sendable {
-    /// `offset`
+    /// The number of results to skip. This is `offset` in the syntax of `ZREVRANGEBYSCORE`.
     public var offset: Int
-    /// `count`
+    /// The maximum number of results to return. This is `count` in the syntax of `ZREVRANGEBYSCORE`.
     public var count: Int
-    /// `offset count`
+    /// Creates the arguments `offset count` of `ZREVRANGEBYSCORE`.
     public init(offset: Int, count: Int) {
       self.offset = offset
       self.count = count
@@ -121,31 +123,31 @@ public enum ZREVRANGEBYSCORE {
 extension KeyspaceReading where Self: ~Copyable {
   /// Returns the members in a range of ranks, scores or names.
   ///
-  /// `ZRANGE`, since Redis 1.2.0. Complexity: O(log N + M): N members in the set, M returned.
+  /// This is the command `ZRANGE`, available since Redis 1.2.0. Complexity: O(log N + M): N members in the set, M
+  /// returned.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func zrange(
     _ key: some KeyspaceBytes, start: some KeyspaceBytes, stop: some KeyspaceBytes, sortby: ZRANGE.Sortby? = nil,
-    rev: Bool = false,
-    limit: ZRANGE.Limit? = nil, withscores: Bool = false
+    rev: Bool = false, limit: ZRANGE.Limit? = nil, withscores: Bool = false
   ) throws(TernError) -> SortedSetMembers {
     try run(.zrange(key, start: start, stop: stop, sortby: sortby, rev: rev, limit: limit, withscores: withscores))
   }
 
   /// Returns the members in a range of names.
   ///
-  /// `ZRANGEBYLEX`, since Redis 2.8.9. Complexity: O(log N + M): N members in the set, M returned.
-  /// Deprecated since 6.2.0: `ZRANGE` with `BYLEX`.
+  /// This is the command `ZRANGEBYLEX`, available since Redis 2.8.9. Complexity: O(log N + M): N members in the set, M
+  /// returned.
+  /// Deprecated since 6.2.0, and replaced by `ZRANGE` with `BYLEX`.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func zrangebylex(
     _ key: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes, limit: ZRANGEBYLEX.Limit? = nil
-  )
-    throws(TernError) -> [Bytes]
-  { try run(.zrangebylex(key, min: min, max: max, limit: limit)) }
+  ) throws(TernError) -> [Bytes] { try run(.zrangebylex(key, min: min, max: max, limit: limit)) }
 
   /// Returns the members with a score in a range.
   ///
-  /// `ZRANGEBYSCORE`, since Redis 1.0.5. Complexity: O(log N + M): N members in the set, M returned.
-  /// Deprecated since 6.2.0: `ZRANGE` with `BYSCORE`.
+  /// This is the command `ZRANGEBYSCORE`, available since Redis 1.0.5. Complexity: O(log N + M): N members in the set,
+  /// M returned.
+  /// Deprecated since 6.2.0, and replaced by `ZRANGE` with `BYSCORE`.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func zrangebyscore(
     _ key: some KeyspaceBytes, min: Double, max: Double, withscores: Bool = false, limit: ZRANGEBYSCORE.Limit? = nil
@@ -155,19 +157,19 @@ extension KeyspaceReading where Self: ~Copyable {
 
   /// Returns the members in a range of ranks, from the highest score down.
   ///
-  /// `ZREVRANGE`, since Redis 1.2.0. Complexity: O(log N + M): N members in the set, M returned.
-  /// Deprecated since 6.2.0: `ZRANGE` with `REV`.
+  /// This is the command `ZREVRANGE`, available since Redis 1.2.0. Complexity: O(log N + M): N members in the set, M
+  /// returned.
+  /// Deprecated since 6.2.0, and replaced by `ZRANGE` with `REV`.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func zrevrange(_ key: some KeyspaceBytes, start: Int, stop: Int, withscores: Bool = false) throws(TernError)
     -> SortedSetMembers
-  {
-    try run(.zrevrange(key, start: start, stop: stop, withscores: withscores))
-  }
+  { try run(.zrevrange(key, start: start, stop: stop, withscores: withscores)) }
 
   /// Returns the members in a range of names, backwards.
   ///
-  /// `ZREVRANGEBYLEX`, since Redis 2.8.9. Complexity: O(log N + M): N members in the set, M returned.
-  /// Deprecated since 6.2.0: `ZRANGE` with `REV` and `BYLEX`.
+  /// This is the command `ZREVRANGEBYLEX`, available since Redis 2.8.9. Complexity: O(log N + M): N members in the set,
+  /// M returned.
+  /// Deprecated since 6.2.0, and replaced by `ZRANGE` with `REV` and `BYLEX`.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func zrevrangebylex(
     _ key: some KeyspaceBytes, max: some KeyspaceBytes, min: some KeyspaceBytes, limit: ZREVRANGEBYLEX.Limit? = nil
@@ -175,8 +177,9 @@ extension KeyspaceReading where Self: ~Copyable {
 
   /// Returns the members with a score in a range, from the highest down.
   ///
-  /// `ZREVRANGEBYSCORE`, since Redis 2.2.0. Complexity: O(log N + M): N members in the set, M returned.
-  /// Deprecated since 6.2.0: `ZRANGE` with `REV` and `BYSCORE`.
+  /// This is the command `ZREVRANGEBYSCORE`, available since Redis 2.2.0. Complexity: O(log N + M): N members in the
+  /// set, M returned.
+  /// Deprecated since 6.2.0, and replaced by `ZRANGE` with `REV` and `BYSCORE`.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func zrevrangebyscore(
     _ key: some KeyspaceBytes, max: Double, min: Double, withscores: Bool = false, limit: ZREVRANGEBYSCORE.Limit? = nil
@@ -188,104 +191,91 @@ extension KeyspaceReading where Self: ~Copyable {
 extension KeyspaceWriting where Self: ~Copyable {
   /// Keeps the members in a range of ranks, scores or names.
   ///
-  /// `ZRANGESTORE`, since Redis 6.2.0. Complexity: O(log N + M): N members in the set, M kept.
+  /// This is the command `ZRANGESTORE`, available since Redis 6.2.0. Complexity: O(log N + M): N members in the set, M
+  /// kept.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @_disfavoredOverload @discardableResult public func zrangestore(
     dst: some KeyspaceBytes, src: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes,
-    sortby: ZRANGESTORE.Sortby? = nil,
-    rev: Bool = false, limit: ZRANGESTORE.Limit? = nil
+    sortby: ZRANGESTORE.Sortby? = nil, rev: Bool = false, limit: ZRANGESTORE.Limit? = nil
   ) throws(TernError) -> Int {
     try run(.zrangestore(dst: dst, src: src, min: min, max: max, sortby: sortby, rev: rev, limit: limit))
   }
 
   /// Removes the members in a range of names.
   ///
-  /// `ZREMRANGEBYLEX`, since Redis 2.8.9. Complexity: O(log N + M): N members in the set, M removed.
+  /// This is the command `ZREMRANGEBYLEX`, available since Redis 2.8.9. Complexity: O(log N + M): N members in the set,
+  /// M removed.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func zremrangebylex(
     _ key: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes
-  )
-    throws(TernError) -> Int
-  { try run(.zremrangebylex(key, min: min, max: max)) }
+  ) throws(TernError) -> Int { try run(.zremrangebylex(key, min: min, max: max)) }
 
   /// Removes the members in a range of ranks.
   ///
-  /// `ZREMRANGEBYRANK`, since Redis 2.0.0. Complexity: O(log N + M): N members in the set, M removed.
+  /// This is the command `ZREMRANGEBYRANK`, available since Redis 2.0.0. Complexity: O(log N + M): N members in the
+  /// set, M removed.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func zremrangebyrank(_ key: some KeyspaceBytes, start: Int, stop: Int) throws(TernError)
     -> Int
-  {
-    try run(.zremrangebyrank(key, start: start, stop: stop))
-  }
+  { try run(.zremrangebyrank(key, start: start, stop: stop)) }
 
   /// Removes the members with a score in a range.
   ///
-  /// `ZREMRANGEBYSCORE`, since Redis 1.2.0. Complexity: O(log N + M): N members in the set, M removed.
+  /// This is the command `ZREMRANGEBYSCORE`, available since Redis 1.2.0. Complexity: O(log N + M): N members in the
+  /// set, M removed.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func zremrangebyscore(_ key: some KeyspaceBytes, min: Double, max: Double) throws(TernError)
     -> Int
-  {
-    try run(.zremrangebyscore(key, min: min, max: max))
-  }
+  { try run(.zremrangebyscore(key, min: min, max: max)) }
 }
 
 extension Leader {
-  /// Returns the members in a range of ranks, scores or names. `ZRANGE`.
+  /// Returns the members in a range of ranks, scores or names. This is the command `ZRANGE`.
   public func zrange(
     _ key: some KeyspaceBytes, start: some KeyspaceBytes, stop: some KeyspaceBytes, sortby: ZRANGE.Sortby? = nil,
-    rev: Bool = false,
-    limit: ZRANGE.Limit? = nil, withscores: Bool = false
+    rev: Bool = false, limit: ZRANGE.Limit? = nil, withscores: Bool = false
   ) async throws -> SortedSetMembers {
     try await run(
       .zrange(key, start: start, stop: stop, sortby: sortby, rev: rev, limit: limit, withscores: withscores))
   }
-  /// Returns the members in a range of names. `ZRANGEBYLEX`.
+  /// Returns the members in a range of names. This is the command `ZRANGEBYLEX`.
   public func zrangebylex(
     _ key: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes, limit: ZRANGEBYLEX.Limit? = nil
-  )
-    async throws -> [Bytes]
-  { try await run(.zrangebylex(key, min: min, max: max, limit: limit)) }
-  /// Returns the members with a score in a range. `ZRANGEBYSCORE`.
+  ) async throws -> [Bytes] { try await run(.zrangebylex(key, min: min, max: max, limit: limit)) }
+  /// Returns the members with a score in a range. This is the command `ZRANGEBYSCORE`.
   public func zrangebyscore(
     _ key: some KeyspaceBytes, min: Double, max: Double, withscores: Bool = false, limit: ZRANGEBYSCORE.Limit? = nil
   ) async throws -> SortedSetMembers {
     try await run(.zrangebyscore(key, min: min, max: max, withscores: withscores, limit: limit))
   }
-  /// Keeps the members in a range of ranks, scores or names. `ZRANGESTORE`.
+  /// Keeps the members in a range of ranks, scores or names. This is the command `ZRANGESTORE`.
   @_disfavoredOverload @discardableResult public func zrangestore(
     dst: some KeyspaceBytes, src: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes,
-    sortby: ZRANGESTORE.Sortby? = nil,
-    rev: Bool = false, limit: ZRANGESTORE.Limit? = nil
+    sortby: ZRANGESTORE.Sortby? = nil, rev: Bool = false, limit: ZRANGESTORE.Limit? = nil
   ) async throws -> Int {
     try await run(.zrangestore(dst: dst, src: src, min: min, max: max, sortby: sortby, rev: rev, limit: limit))
   }
-  /// Removes the members in a range of names. `ZREMRANGEBYLEX`.
+  /// Removes the members in a range of names. This is the command `ZREMRANGEBYLEX`.
   @discardableResult public func zremrangebylex(
     _ key: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes
-  ) async throws
-    -> Int
-  { try await run(.zremrangebylex(key, min: min, max: max)) }
-  /// Removes the members in a range of ranks. `ZREMRANGEBYRANK`.
+  ) async throws -> Int { try await run(.zremrangebylex(key, min: min, max: max)) }
+  /// Removes the members in a range of ranks. This is the command `ZREMRANGEBYRANK`.
   @discardableResult public func zremrangebyrank(_ key: some KeyspaceBytes, start: Int, stop: Int) async throws -> Int {
     try await run(.zremrangebyrank(key, start: start, stop: stop))
   }
-  /// Removes the members with a score in a range. `ZREMRANGEBYSCORE`.
+  /// Removes the members with a score in a range. This is the command `ZREMRANGEBYSCORE`.
   @discardableResult public func zremrangebyscore(_ key: some KeyspaceBytes, min: Double, max: Double) async throws
     -> Int
-  {
-    try await run(.zremrangebyscore(key, min: min, max: max))
-  }
-  /// Returns the members in a range of ranks, from the highest score down. `ZREVRANGE`.
+  { try await run(.zremrangebyscore(key, min: min, max: max)) }
+  /// Returns the members in a range of ranks, from the highest score down. This is the command `ZREVRANGE`.
   public func zrevrange(_ key: some KeyspaceBytes, start: Int, stop: Int, withscores: Bool = false) async throws
     -> SortedSetMembers
-  {
-    try await run(.zrevrange(key, start: start, stop: stop, withscores: withscores))
-  }
-  /// Returns the members in a range of names, backwards. `ZREVRANGEBYLEX`.
+  { try await run(.zrevrange(key, start: start, stop: stop, withscores: withscores)) }
+  /// Returns the members in a range of names, backwards. This is the command `ZREVRANGEBYLEX`.
   public func zrevrangebylex(
     _ key: some KeyspaceBytes, max: some KeyspaceBytes, min: some KeyspaceBytes, limit: ZREVRANGEBYLEX.Limit? = nil
   ) async throws -> [Bytes] { try await run(.zrevrangebylex(key, max: max, min: min, limit: limit)) }
-  /// Returns the members with a score in a range, from the highest down. `ZREVRANGEBYSCORE`.
+  /// Returns the members with a score in a range, from the highest down. This is the command `ZREVRANGEBYSCORE`.
   public func zrevrangebyscore(
     _ key: some KeyspaceBytes, max: Double, min: Double, withscores: Bool = false, limit: ZREVRANGEBYSCORE.Limit? = nil
   ) async throws -> SortedSetMembers {
@@ -294,88 +284,72 @@ extension Leader {
 }
 
 extension KeyspaceCommand {
-  /// Returns the members in a range of ranks, scores or names. `ZRANGE`.
+  /// Returns the members in a range of ranks, scores or names. This is the command `ZRANGE`.
   @_disfavoredOverload public static func zrange(
     _ key: some KeyspaceBytes, start: some KeyspaceBytes, stop: some KeyspaceBytes, sortby: ZRANGE.Sortby? = nil,
-    rev: Bool = false,
-    limit: ZRANGE.Limit? = nil, withscores: Bool = false
+    rev: Bool = false, limit: ZRANGE.Limit? = nil, withscores: Bool = false
   ) -> Self where Value == SortedSetMembers {
     Self(
       .init("ZRANGE").value(key).value(start).value(stop).part(sortby).word("REV", if: rev).part(limit, after: "LIMIT")
-        .word(
-          "WITHSCORES", if: withscores)
+        .word("WITHSCORES", if: withscores)
     ) { try $0.asSortedSetMembers(hasScores: withscores) }
   }
-  /// Returns the members in a range of names. `ZRANGEBYLEX`.
+  /// Returns the members in a range of names. This is the command `ZRANGEBYLEX`.
   @_disfavoredOverload public static func zrangebylex(
     _ key: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes, limit: ZRANGEBYLEX.Limit? = nil
   ) -> Self where Value == [Bytes] {
     Self(.init("ZRANGEBYLEX").value(key).value(min).value(max).part(limit, after: "LIMIT")) { try $0.asBytesArray() }
   }
-  /// Returns the members with a score in a range. `ZRANGEBYSCORE`.
+  /// Returns the members with a score in a range. This is the command `ZRANGEBYSCORE`.
   @_disfavoredOverload public static func zrangebyscore(
     _ key: some KeyspaceBytes, min: Double, max: Double, withscores: Bool = false, limit: ZRANGEBYSCORE.Limit? = nil
   ) -> Self where Value == SortedSetMembers {
     Self(
       .init("ZRANGEBYSCORE").value(key).value(min).value(max).word("WITHSCORES", if: withscores).part(
         limit, after: "LIMIT")
-    ) {
-      try $0.asSortedSetMembers(hasScores: withscores)
-    }
+    ) { try $0.asSortedSetMembers(hasScores: withscores) }
   }
-  /// Keeps the members in a range of ranks, scores or names. `ZRANGESTORE`.
+  /// Keeps the members in a range of ranks, scores or names. This is the command `ZRANGESTORE`.
   @_disfavoredOverload public static func zrangestore(
     dst: some KeyspaceBytes, src: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes,
-    sortby: ZRANGESTORE.Sortby? = nil,
-    rev: Bool = false, limit: ZRANGESTORE.Limit? = nil
+    sortby: ZRANGESTORE.Sortby? = nil, rev: Bool = false, limit: ZRANGESTORE.Limit? = nil
   ) -> Self where Value == Int {
     Self(
       .init("ZRANGESTORE").value(dst).value(src).value(min).value(max).part(sortby).word("REV", if: rev).part(
         limit, after: "LIMIT")
-    ) {
-      try $0.asInteger()
-    }
+    ) { try $0.asInteger() }
   }
-  /// Removes the members in a range of names. `ZREMRANGEBYLEX`.
+  /// Removes the members in a range of names. This is the command `ZREMRANGEBYLEX`.
   @_disfavoredOverload public static func zremrangebylex(
     _ key: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes
-  )
-    -> Self where Value == Int
-  { Self(.init("ZREMRANGEBYLEX").value(key).value(min).value(max)) { try $0.asInteger() } }
-  /// Removes the members in a range of ranks. `ZREMRANGEBYRANK`.
+  ) -> Self where Value == Int { Self(.init("ZREMRANGEBYLEX").value(key).value(min).value(max)) { try $0.asInteger() } }
+  /// Removes the members in a range of ranks. This is the command `ZREMRANGEBYRANK`.
   @_disfavoredOverload public static func zremrangebyrank(_ key: some KeyspaceBytes, start: Int, stop: Int) -> Self
-  where Value == Int {
-    Self(.init("ZREMRANGEBYRANK").value(key).value(start).value(stop)) { try $0.asInteger() }
-  }
-  /// Removes the members with a score in a range. `ZREMRANGEBYSCORE`.
+  where Value == Int { Self(.init("ZREMRANGEBYRANK").value(key).value(start).value(stop)) { try $0.asInteger() } }
+  /// Removes the members with a score in a range. This is the command `ZREMRANGEBYSCORE`.
   @_disfavoredOverload public static func zremrangebyscore(_ key: some KeyspaceBytes, min: Double, max: Double) -> Self
-  where Value == Int {
-    Self(.init("ZREMRANGEBYSCORE").value(key).value(min).value(max)) { try $0.asInteger() }
-  }
-  /// Returns the members in a range of ranks, from the highest score down. `ZREVRANGE`.
+  where Value == Int { Self(.init("ZREMRANGEBYSCORE").value(key).value(min).value(max)) { try $0.asInteger() } }
+  /// Returns the members in a range of ranks, from the highest score down. This is the command `ZREVRANGE`.
   @_disfavoredOverload public static func zrevrange(
     _ key: some KeyspaceBytes, start: Int, stop: Int, withscores: Bool = false
-  ) -> Self
-  where Value == SortedSetMembers {
+  ) -> Self where Value == SortedSetMembers {
     Self(.init("ZREVRANGE").value(key).value(start).value(stop).word("WITHSCORES", if: withscores)) {
       try $0.asSortedSetMembers(hasScores: withscores)
     }
   }
-  /// Returns the members in a range of names, backwards. `ZREVRANGEBYLEX`.
+  /// Returns the members in a range of names, backwards. This is the command `ZREVRANGEBYLEX`.
   @_disfavoredOverload public static func zrevrangebylex(
     _ key: some KeyspaceBytes, max: some KeyspaceBytes, min: some KeyspaceBytes, limit: ZREVRANGEBYLEX.Limit? = nil
   ) -> Self where Value == [Bytes] {
     Self(.init("ZREVRANGEBYLEX").value(key).value(max).value(min).part(limit, after: "LIMIT")) { try $0.asBytesArray() }
   }
-  /// Returns the members with a score in a range, from the highest down. `ZREVRANGEBYSCORE`.
+  /// Returns the members with a score in a range, from the highest down. This is the command `ZREVRANGEBYSCORE`.
   @_disfavoredOverload public static func zrevrangebyscore(
     _ key: some KeyspaceBytes, max: Double, min: Double, withscores: Bool = false, limit: ZREVRANGEBYSCORE.Limit? = nil
   ) -> Self where Value == SortedSetMembers {
     Self(
       .init("ZREVRANGEBYSCORE").value(key).value(max).value(min).word("WITHSCORES", if: withscores).part(
         limit, after: "LIMIT")
-    ) {
-      try $0.asSortedSetMembers(hasScores: withscores)
-    }
+    ) { try $0.asSortedSetMembers(hasScores: withscores) }
   }
 }

@@ -1,41 +1,41 @@
 // Generated from the command table. To update it, run `swift run tern-generate`.
 
-/// Options of `BZMPOP`.
+/// The types of the options that the command `BZMPOP` takes.
 public enum BZMPOP {
-  /// One of `MIN | MAX`.
+  /// A choice between these options of `BZMPOP`: `MIN | MAX`.
   public enum Where: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `MIN`
+    /// Pops the members with the lowest scores. This is `MIN` in the syntax of `BZMPOP`.
     case min = "MIN"
-    /// `MAX`
+    /// Pops the members with the highest scores. This is `MAX` in the syntax of `BZMPOP`.
     case max = "MAX"
   }
 }
 
-/// Options of `ZADD`.
+/// The types of the options that the command `ZADD` takes.
 public enum ZADD {
-  /// One of `NX | XX`.
+  /// A choice between these options of `ZADD`: `NX | XX`.
   public enum Condition: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `NX`
+    /// Only adds new members, and does not update existing members. This is `NX` in the syntax of `ZADD`.
     case nx = "NX"
-    /// `XX`
+    /// Only updates existing members, and adds no new members. This is `XX` in the syntax of `ZADD`.
     case xx = "XX"
   }
 
-  /// One of `GT | LT`.
+  /// A choice between these options of `ZADD`: `GT | LT`.
   public enum Comparison: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `GT`
+    /// Updates an existing member only if its new score is greater. This is `GT` in the syntax of `ZADD`.
     case gt = "GT"
-    /// `LT`
+    /// Updates an existing member only if its new score is less. This is `LT` in the syntax of `ZADD`.
     case lt = "LT"
   }
 
-  /// `score member`
+  /// Arguments that `ZADD` takes together: `score member`.
   public struct Data: KeyspaceRequestPart, Hashable, Sendable {
-    /// `score`
+    /// The member's score. This is `score` in the syntax of `ZADD`.
     public var score: Double
-    /// `member`
+    /// The member's name. This is `member` in the syntax of `ZADD`.
     public var member: Bytes
-    /// `score member`
+    /// Creates the arguments `score member` of `ZADD`.
     public init(score: Double, member: some KeyspaceBytes) {
       self.score = score
       self.member = Bytes(member)
@@ -44,26 +44,27 @@ public enum ZADD {
   }
 }
 
-/// Options of `ZMPOP`.
+/// The types of the options that the command `ZMPOP` takes.
 public enum ZMPOP {
-  /// One of `MIN | MAX`.
+  /// A choice between these options of `ZMPOP`: `MIN | MAX`.
   public enum Where: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `MIN`
+    /// Pops the members with the lowest scores. This is `MIN` in the syntax of `ZMPOP`.
     case min = "MIN"
-    /// `MAX`
+    /// Pops the members with the highest scores. This is `MAX` in the syntax of `ZMPOP`.
     case max = "MAX"
   }
 }
 
-/// Options of `ZRANDMEMBER`.
+/// The types of the options that the command `ZRANDMEMBER` takes.
 public enum ZRANDMEMBER {
-  /// `count [WITHSCORES]`
+  /// Arguments that `ZRANDMEMBER` takes together: `count [WITHSCORES]`.
   public struct Options: KeyspaceRequestPart, Hashable, Sendable {
-    /// `count`
+    /// The number of random elements to return. A negative number allows repetitions. This is `count` in the syntax of
+    /// `ZRANDMEMBER`.
     public var count: Int
-    /// `[WITHSCORES]`
+    /// Whether the scores of the members are returned too. This is `[WITHSCORES]` in the syntax of `ZRANDMEMBER`.
     public var withscores: Bool
-    /// `count [WITHSCORES]`
+    /// Creates the arguments `count [WITHSCORES]` of `ZRANDMEMBER`.
     public init(count: Int, withscores: Bool = false) {
       self.count = count
       self.withscores = withscores
@@ -77,13 +78,13 @@ public enum ZRANDMEMBER {
 extension KeyspaceReading where Self: ~Copyable {
   /// Counts the members of a sorted set.
   ///
-  /// `ZCARD`, since Redis 1.2.0. Complexity: O(1).
+  /// This is the command `ZCARD`, available since Redis 1.2.0. Complexity: O(1).
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func zcard(_ key: some KeyspaceBytes) throws(TernError) -> Int { try run(.zcard(key)) }
 
   /// Counts the members with a score in a range.
   ///
-  /// `ZCOUNT`, since Redis 2.0.0. Complexity: O(log N) in the members.
+  /// This is the command `ZCOUNT`, available since Redis 2.0.0. Complexity: O(log N) in the members.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func zcount(_ key: some KeyspaceBytes, min: Double, max: Double) throws(TernError) -> Int {
     try run(.zcount(key, min: min, max: max))
@@ -91,17 +92,15 @@ extension KeyspaceReading where Self: ~Copyable {
 
   /// Counts the members in a range of names.
   ///
-  /// `ZLEXCOUNT`, since Redis 2.8.9. Complexity: O(log N) in the members.
+  /// This is the command `ZLEXCOUNT`, available since Redis 2.8.9. Complexity: O(log N) in the members.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func zlexcount(_ key: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes) throws(TernError)
     -> Int
-  {
-    try run(.zlexcount(key, min: min, max: max))
-  }
+  { try run(.zlexcount(key, min: min, max: max)) }
 
   /// Returns the scores of several members.
   ///
-  /// `ZMSCORE`, since Redis 6.2.0. Complexity: O(N) in the members given.
+  /// This is the command `ZMSCORE`, available since Redis 6.2.0. Complexity: O(N) in the members given.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func zmscore(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) throws(TernError) -> [Double?] {
     try run(.zmscore(key, members: members))
@@ -109,47 +108,39 @@ extension KeyspaceReading where Self: ~Copyable {
 
   /// Returns members of a sorted set by chance.
   ///
-  /// `ZRANDMEMBER`, since Redis 6.2.0. Complexity: O(N) in the members returned.
+  /// This is the command `ZRANDMEMBER`, available since Redis 6.2.0. Complexity: O(N) in the members returned.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func zrandmember(_ key: some KeyspaceBytes, options: ZRANDMEMBER.Options? = nil) throws(TernError)
     -> SortedSetMembers
-  {
-    try run(.zrandmember(key, options: options))
-  }
+  { try run(.zrandmember(key, options: options)) }
 
   /// Returns the rank of a member, counted from the lowest score.
   ///
-  /// `ZRANK`, since Redis 2.0.0. Complexity: O(log N) in the members.
+  /// This is the command `ZRANK`, available since Redis 2.0.0. Complexity: O(log N) in the members.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func zrank(_ key: some KeyspaceBytes, member: some KeyspaceBytes, withscore: Bool = false) throws(TernError)
     -> MemberRank?
-  {
-    try run(.zrank(key, member: member, withscore: withscore))
-  }
+  { try run(.zrank(key, member: member, withscore: withscore)) }
 
   /// Returns the rank of a member, counted from the highest score.
   ///
-  /// `ZREVRANK`, since Redis 2.0.0. Complexity: O(log N) in the members.
+  /// This is the command `ZREVRANK`, available since Redis 2.0.0. Complexity: O(log N) in the members.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func zrevrank(_ key: some KeyspaceBytes, member: some KeyspaceBytes, withscore: Bool = false) throws(TernError)
     -> MemberRank?
-  {
-    try run(.zrevrank(key, member: member, withscore: withscore))
-  }
+  { try run(.zrevrank(key, member: member, withscore: withscore)) }
 
   /// Walks over the members of a sorted set in steps.
   ///
-  /// `ZSCAN`, since Redis 2.8.0. Complexity: O(1) a call, O(N) for all members.
+  /// This is the command `ZSCAN`, available since Redis 2.8.0. Complexity: O(1) a call, O(N) for all members.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func zscan(_ key: some KeyspaceBytes, cursor: Int, pattern: Bytes? = nil, count: Int? = nil) throws(TernError)
-    -> ScanPage<
-      [KeyspaceContent.Scored]
-    >
+    -> ScanPage<[KeyspaceContent.Scored]>
   { try run(.zscan(key, cursor: cursor, pattern: pattern, count: count)) }
 
   /// Returns the score of a member.
   ///
-  /// `ZSCORE`, since Redis 1.2.0. Complexity: O(1).
+  /// This is the command `ZSCORE`, available since Redis 1.2.0. Complexity: O(1).
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func zscore(_ key: some KeyspaceBytes, member: some KeyspaceBytes) throws(TernError) -> Double? {
     try run(.zscore(key, member: member))
@@ -159,69 +150,63 @@ extension KeyspaceReading where Self: ~Copyable {
 extension KeyspaceWriting where Self: ~Copyable {
   /// Adds members to a sorted set, or changes their scores.
   ///
-  /// `ZADD`, since Redis 1.2.0. Complexity: O(log N) a member.
+  /// This is the command `ZADD`, available since Redis 1.2.0. Complexity: O(log N) a member.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func zadd(
     _ key: some KeyspaceBytes, condition: ZADD.Condition? = nil, comparison: ZADD.Comparison? = nil,
-    change: Bool = false,
-    increment: Bool = false, data: [ZADD.Data]
+    change: Bool = false, increment: Bool = false, data: [ZADD.Data]
   ) throws(TernError) -> ScoreChange {
     try run(.zadd(key, condition: condition, comparison: comparison, change: change, increment: increment, data: data))
   }
 
   /// Adds to the score of a member.
   ///
-  /// `ZINCRBY`, since Redis 1.2.0. Complexity: O(log N) in the members.
+  /// This is the command `ZINCRBY`, available since Redis 1.2.0. Complexity: O(log N) in the members.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func zincrby(_ key: some KeyspaceBytes, increment: Double, member: some KeyspaceBytes)
-    throws(TernError)
-    -> Double
+    throws(TernError) -> Double
   { try run(.zincrby(key, increment: increment, member: member)) }
 
   /// Takes members from the first sorted set that has any.
   ///
-  /// `ZMPOP`, since Redis 7.0.0. Complexity: O(K + M log N): K keys, M members returned, N in the set.
+  /// This is the command `ZMPOP`, available since Redis 7.0.0. Complexity: O(K + M log N): K keys, M members returned,
+  /// N in the set.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @_disfavoredOverload @discardableResult public func zmpop(
     keys: [some KeyspaceBytes], `where`: ZMPOP.Where, count: Int? = nil
-  )
-    throws(TernError) -> Popped<[KeyspaceContent.Scored]>?
-  { try run(.zmpop(keys: keys, where: `where`, count: count)) }
+  ) throws(TernError) -> Popped<[KeyspaceContent.Scored]>? { try run(.zmpop(keys: keys, where: `where`, count: count)) }
 
   /// Takes the members of the highest scores.
   ///
-  /// `ZPOPMAX`, since Redis 5.0.0. Complexity: O(M log N): M members returned, N in the set.
+  /// This is the command `ZPOPMAX`, available since Redis 5.0.0. Complexity: O(M log N): M members returned, N in the
+  /// set.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func zpopmax(_ key: some KeyspaceBytes, count: Int? = nil) throws(TernError)
     -> [KeyspaceContent.Scored]
-  {
-    try run(.zpopmax(key, count: count))
-  }
+  { try run(.zpopmax(key, count: count)) }
 
   /// Takes the members of the lowest scores.
   ///
-  /// `ZPOPMIN`, since Redis 5.0.0. Complexity: O(M log N): M members returned, N in the set.
+  /// This is the command `ZPOPMIN`, available since Redis 5.0.0. Complexity: O(M log N): M members returned, N in the
+  /// set.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func zpopmin(_ key: some KeyspaceBytes, count: Int? = nil) throws(TernError)
     -> [KeyspaceContent.Scored]
-  {
-    try run(.zpopmin(key, count: count))
-  }
+  { try run(.zpopmin(key, count: count)) }
 
   /// Removes members of a sorted set.
   ///
-  /// `ZREM`, since Redis 1.2.0. Complexity: O(M log N): M members given, N in the set.
+  /// This is the command `ZREM`, available since Redis 1.2.0. Complexity: O(M log N): M members given, N in the set.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func zrem(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) throws(TernError) -> Int
-  {
-    try run(.zrem(key, members: members))
-  }
+  { try run(.zrem(key, members: members)) }
 }
 
 extension Node {
   /// Takes members from the first sorted set that has any, and waits if none has.
   ///
-  /// `BZMPOP`, since Redis 7.0.0. Complexity: O(K + M log N): K keys, M members returned, N in the set.
+  /// This is the command `BZMPOP`, available since Redis 7.0.0. Complexity: O(K + M log N): K keys, M members returned,
+  /// N in the set.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see
   ///   <doc:TypedCommands#Errors>.
   @_disfavoredOverload @discardableResult public func bzmpop(
@@ -229,232 +214,193 @@ extension Node {
   ) async throws -> Popped<[KeyspaceContent.Scored]>? {
     try await executeWaiting(
       .init("BZMPOP").value(timeout).value(keys.count).values(keys).part(`where`).part(count, after: "COUNT")
-    )
-    .asPoppedMembers()
+    ).asPoppedMembers()
   }
 
   /// Takes the member of the highest score from the first sorted set that has any, and waits if none has.
   ///
-  /// `BZPOPMAX`, since Redis 5.0.0. Complexity: O(log N) in the members.
+  /// This is the command `BZPOPMAX`, available since Redis 5.0.0. Complexity: O(log N) in the members.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see
   ///   <doc:TypedCommands#Errors>.
   @_disfavoredOverload @discardableResult public func bzpopmax(keys: [some KeyspaceBytes], timeout: Double) async throws
-    -> Popped<
-      KeyspaceContent.Scored
-    >?
+    -> Popped<KeyspaceContent.Scored>?
   { try await executeWaiting(.init("BZPOPMAX").values(keys).value(timeout)).asPoppedMember() }
 
   /// Takes the member of the lowest score from the first sorted set that has any, and waits if none has.
   ///
-  /// `BZPOPMIN`, since Redis 5.0.0. Complexity: O(log N) in the members.
+  /// This is the command `BZPOPMIN`, available since Redis 5.0.0. Complexity: O(log N) in the members.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see
   ///   <doc:TypedCommands#Errors>.
   @_disfavoredOverload @discardableResult public func bzpopmin(keys: [some KeyspaceBytes], timeout: Double) async throws
-    -> Popped<
-      KeyspaceContent.Scored
-    >?
+    -> Popped<KeyspaceContent.Scored>?
   { try await executeWaiting(.init("BZPOPMIN").values(keys).value(timeout)).asPoppedMember() }
 }
 
 extension Leader {
-  /// Adds members to a sorted set, or changes their scores. `ZADD`.
+  /// Adds members to a sorted set, or changes their scores. This is the command `ZADD`.
   @discardableResult public func zadd(
     _ key: some KeyspaceBytes, condition: ZADD.Condition? = nil, comparison: ZADD.Comparison? = nil,
-    change: Bool = false,
-    increment: Bool = false, data: [ZADD.Data]
+    change: Bool = false, increment: Bool = false, data: [ZADD.Data]
   ) async throws -> ScoreChange {
     try await run(
       .zadd(key, condition: condition, comparison: comparison, change: change, increment: increment, data: data))
   }
-  /// Counts the members of a sorted set. `ZCARD`.
+  /// Counts the members of a sorted set. This is the command `ZCARD`.
   public func zcard(_ key: some KeyspaceBytes) async throws -> Int { try await run(.zcard(key)) }
-  /// Counts the members with a score in a range. `ZCOUNT`.
+  /// Counts the members with a score in a range. This is the command `ZCOUNT`.
   public func zcount(_ key: some KeyspaceBytes, min: Double, max: Double) async throws -> Int {
     try await run(.zcount(key, min: min, max: max))
   }
-  /// Adds to the score of a member. `ZINCRBY`.
+  /// Adds to the score of a member. This is the command `ZINCRBY`.
   @discardableResult public func zincrby(_ key: some KeyspaceBytes, increment: Double, member: some KeyspaceBytes)
     async throws -> Double
-  {
-    try await run(.zincrby(key, increment: increment, member: member))
-  }
-  /// Counts the members in a range of names. `ZLEXCOUNT`.
+  { try await run(.zincrby(key, increment: increment, member: member)) }
+  /// Counts the members in a range of names. This is the command `ZLEXCOUNT`.
   public func zlexcount(_ key: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes) async throws -> Int
-  {
-    try await run(.zlexcount(key, min: min, max: max))
-  }
-  /// Takes members from the first sorted set that has any. `ZMPOP`.
+  { try await run(.zlexcount(key, min: min, max: max)) }
+  /// Takes members from the first sorted set that has any. This is the command `ZMPOP`.
   @_disfavoredOverload @discardableResult public func zmpop(
     keys: [some KeyspaceBytes], `where`: ZMPOP.Where, count: Int? = nil
-  )
-    async throws -> Popped<[KeyspaceContent.Scored]>?
-  { try await run(.zmpop(keys: keys, where: `where`, count: count)) }
-  /// Returns the scores of several members. `ZMSCORE`.
+  ) async throws -> Popped<[KeyspaceContent.Scored]>? {
+    try await run(.zmpop(keys: keys, where: `where`, count: count))
+  }
+  /// Returns the scores of several members. This is the command `ZMSCORE`.
   public func zmscore(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) async throws -> [Double?] {
     try await run(.zmscore(key, members: members))
   }
-  /// Takes the members of the highest scores. `ZPOPMAX`.
+  /// Takes the members of the highest scores. This is the command `ZPOPMAX`.
   @discardableResult public func zpopmax(_ key: some KeyspaceBytes, count: Int? = nil) async throws -> [KeyspaceContent
     .Scored]
-  {
-    try await run(.zpopmax(key, count: count))
-  }
-  /// Takes the members of the lowest scores. `ZPOPMIN`.
+  { try await run(.zpopmax(key, count: count)) }
+  /// Takes the members of the lowest scores. This is the command `ZPOPMIN`.
   @discardableResult public func zpopmin(_ key: some KeyspaceBytes, count: Int? = nil) async throws -> [KeyspaceContent
     .Scored]
-  {
-    try await run(.zpopmin(key, count: count))
-  }
-  /// Returns members of a sorted set by chance. `ZRANDMEMBER`.
+  { try await run(.zpopmin(key, count: count)) }
+  /// Returns members of a sorted set by chance. This is the command `ZRANDMEMBER`.
   public func zrandmember(_ key: some KeyspaceBytes, options: ZRANDMEMBER.Options? = nil) async throws
     -> SortedSetMembers
-  {
-    try await run(.zrandmember(key, options: options))
-  }
-  /// Returns the rank of a member, counted from the lowest score. `ZRANK`.
+  { try await run(.zrandmember(key, options: options)) }
+  /// Returns the rank of a member, counted from the lowest score. This is the command `ZRANK`.
   public func zrank(_ key: some KeyspaceBytes, member: some KeyspaceBytes, withscore: Bool = false) async throws
     -> MemberRank?
-  {
-    try await run(.zrank(key, member: member, withscore: withscore))
-  }
-  /// Removes members of a sorted set. `ZREM`.
+  { try await run(.zrank(key, member: member, withscore: withscore)) }
+  /// Removes members of a sorted set. This is the command `ZREM`.
   @discardableResult public func zrem(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) async throws -> Int {
     try await run(.zrem(key, members: members))
   }
-  /// Returns the rank of a member, counted from the highest score. `ZREVRANK`.
+  /// Returns the rank of a member, counted from the highest score. This is the command `ZREVRANK`.
   public func zrevrank(_ key: some KeyspaceBytes, member: some KeyspaceBytes, withscore: Bool = false) async throws
     -> MemberRank?
-  {
-    try await run(.zrevrank(key, member: member, withscore: withscore))
-  }
-  /// Walks over the members of a sorted set in steps. `ZSCAN`.
+  { try await run(.zrevrank(key, member: member, withscore: withscore)) }
+  /// Walks over the members of a sorted set in steps. This is the command `ZSCAN`.
   public func zscan(_ key: some KeyspaceBytes, cursor: Int, pattern: Bytes? = nil, count: Int? = nil) async throws
-    -> ScanPage<
-      [KeyspaceContent.Scored]
-    >
+    -> ScanPage<[KeyspaceContent.Scored]>
   { try await run(.zscan(key, cursor: cursor, pattern: pattern, count: count)) }
-  /// Returns the score of a member. `ZSCORE`.
+  /// Returns the score of a member. This is the command `ZSCORE`.
   public func zscore(_ key: some KeyspaceBytes, member: some KeyspaceBytes) async throws -> Double? {
     try await run(.zscore(key, member: member))
   }
 }
 
 extension KeyspaceLeading {
-  /// Takes members from the first sorted set that has any, and waits if none has. `BZMPOP`; see
+  /// Takes members from the first sorted set that has any, and waits if none has. This is the command `BZMPOP`. See
   /// <doc:Messages#Wait-for-elements>.
   @_disfavoredOverload @discardableResult public func bzmpop(
     timeout: Double, keys: [some KeyspaceBytes], `where`: BZMPOP.Where, count: Int? = nil
   ) async throws -> Popped<[KeyspaceContent.Scored]>? {
     try await executeWaiting(
       .init("BZMPOP").value(timeout).value(keys.count).values(keys).part(`where`).part(count, after: "COUNT")
-    )
-    .asPoppedMembers()
+    ).asPoppedMembers()
   }
-  /// Takes the member of the highest score from the first sorted set that has any, and waits if none has. `BZPOPMAX`;
-  /// see <doc:Messages#Wait-for-elements>.
+  /// Takes the member of the highest score from the first sorted set that has any, and waits if none has. This is the
+  /// command `BZPOPMAX`. See <doc:Messages#Wait-for-elements>.
   @_disfavoredOverload @discardableResult public func bzpopmax(keys: [some KeyspaceBytes], timeout: Double) async throws
-    -> Popped<
-      KeyspaceContent.Scored
-    >?
+    -> Popped<KeyspaceContent.Scored>?
   { try await executeWaiting(.init("BZPOPMAX").values(keys).value(timeout)).asPoppedMember() }
-  /// Takes the member of the lowest score from the first sorted set that has any, and waits if none has. `BZPOPMIN`;
-  /// see <doc:Messages#Wait-for-elements>.
+  /// Takes the member of the lowest score from the first sorted set that has any, and waits if none has. This is the
+  /// command `BZPOPMIN`. See <doc:Messages#Wait-for-elements>.
   @_disfavoredOverload @discardableResult public func bzpopmin(keys: [some KeyspaceBytes], timeout: Double) async throws
-    -> Popped<
-      KeyspaceContent.Scored
-    >?
+    -> Popped<KeyspaceContent.Scored>?
   { try await executeWaiting(.init("BZPOPMIN").values(keys).value(timeout)).asPoppedMember() }
 }
 
 extension KeyspaceCommand {
-  /// Adds members to a sorted set, or changes their scores. `ZADD`.
+  /// Adds members to a sorted set, or changes their scores. This is the command `ZADD`.
   @_disfavoredOverload public static func zadd(
     _ key: some KeyspaceBytes, condition: ZADD.Condition? = nil, comparison: ZADD.Comparison? = nil,
-    change: Bool = false,
-    increment: Bool = false, data: [ZADD.Data]
+    change: Bool = false, increment: Bool = false, data: [ZADD.Data]
   ) -> Self where Value == ScoreChange {
     Self(
       .init("ZADD").value(key).part(condition).part(comparison).word("CH", if: change).word("INCR", if: increment)
         .parts(data)
-    ) {
-      try $0.asScoreChange()
-    }
+    ) { try $0.asScoreChange() }
   }
-  /// Counts the members of a sorted set. `ZCARD`.
+  /// Counts the members of a sorted set. This is the command `ZCARD`.
   @_disfavoredOverload public static func zcard(_ key: some KeyspaceBytes) -> Self where Value == Int {
     Self(.init("ZCARD").value(key)) { try $0.asInteger() }
   }
-  /// Counts the members with a score in a range. `ZCOUNT`.
+  /// Counts the members with a score in a range. This is the command `ZCOUNT`.
   @_disfavoredOverload public static func zcount(_ key: some KeyspaceBytes, min: Double, max: Double) -> Self
-  where Value == Int {
-    Self(.init("ZCOUNT").value(key).value(min).value(max)) { try $0.asInteger() }
-  }
-  /// Adds to the score of a member. `ZINCRBY`.
+  where Value == Int { Self(.init("ZCOUNT").value(key).value(min).value(max)) { try $0.asInteger() } }
+  /// Adds to the score of a member. This is the command `ZINCRBY`.
   @_disfavoredOverload public static func zincrby(
     _ key: some KeyspaceBytes, increment: Double, member: some KeyspaceBytes
-  ) -> Self
-  where Value == Double { Self(.init("ZINCRBY").value(key).value(increment).value(member)) { try $0.asDouble() } }
-  /// Counts the members in a range of names. `ZLEXCOUNT`.
+  ) -> Self where Value == Double {
+    Self(.init("ZINCRBY").value(key).value(increment).value(member)) { try $0.asDouble() }
+  }
+  /// Counts the members in a range of names. This is the command `ZLEXCOUNT`.
   @_disfavoredOverload public static func zlexcount(
     _ key: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes
-  ) -> Self
-  where Value == Int { Self(.init("ZLEXCOUNT").value(key).value(min).value(max)) { try $0.asInteger() } }
-  /// Takes members from the first sorted set that has any. `ZMPOP`.
+  ) -> Self where Value == Int { Self(.init("ZLEXCOUNT").value(key).value(min).value(max)) { try $0.asInteger() } }
+  /// Takes members from the first sorted set that has any. This is the command `ZMPOP`.
   @_disfavoredOverload public static func zmpop(keys: [some KeyspaceBytes], `where`: ZMPOP.Where, count: Int? = nil)
-    -> Self
-  where Value == Popped<[KeyspaceContent.Scored]>? {
+    -> Self where Value == Popped<[KeyspaceContent.Scored]>?
+  {
     Self(.init("ZMPOP").value(keys.count).values(keys).part(`where`).part(count, after: "COUNT")) {
       try $0.asPoppedMembers()
     }
   }
-  /// Returns the scores of several members. `ZMSCORE`.
+  /// Returns the scores of several members. This is the command `ZMSCORE`.
   @_disfavoredOverload public static func zmscore(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) -> Self
   where Value == [Double?] { Self(.init("ZMSCORE").value(key).values(members)) { try $0.asOptionalDoubleArray() } }
-  /// Takes the members of the highest scores. `ZPOPMAX`.
+  /// Takes the members of the highest scores. This is the command `ZPOPMAX`.
   @_disfavoredOverload public static func zpopmax(_ key: some KeyspaceBytes, count: Int? = nil) -> Self
   where Value == [KeyspaceContent.Scored] { Self(.init("ZPOPMAX").value(key).part(count)) { try $0.asScored() } }
-  /// Takes the members of the lowest scores. `ZPOPMIN`.
+  /// Takes the members of the lowest scores. This is the command `ZPOPMIN`.
   @_disfavoredOverload public static func zpopmin(_ key: some KeyspaceBytes, count: Int? = nil) -> Self
   where Value == [KeyspaceContent.Scored] { Self(.init("ZPOPMIN").value(key).part(count)) { try $0.asScored() } }
-  /// Returns members of a sorted set by chance. `ZRANDMEMBER`.
+  /// Returns members of a sorted set by chance. This is the command `ZRANDMEMBER`.
   @_disfavoredOverload public static func zrandmember(_ key: some KeyspaceBytes, options: ZRANDMEMBER.Options? = nil)
-    -> Self
-  where Value == SortedSetMembers {
+    -> Self where Value == SortedSetMembers
+  {
     Self(.init("ZRANDMEMBER").value(key).part(options)) {
       try $0.asSortedSetMembers(hasScores: options?.withscores == true)
     }
   }
-  /// Returns the rank of a member, counted from the lowest score. `ZRANK`.
+  /// Returns the rank of a member, counted from the lowest score. This is the command `ZRANK`.
   @_disfavoredOverload public static func zrank(
     _ key: some KeyspaceBytes, member: some KeyspaceBytes, withscore: Bool = false
-  ) -> Self
-  where Value == MemberRank? {
+  ) -> Self where Value == MemberRank? {
     Self(.init("ZRANK").value(key).value(member).word("WITHSCORE", if: withscore)) { try $0.asMemberRank() }
   }
-  /// Removes members of a sorted set. `ZREM`.
+  /// Removes members of a sorted set. This is the command `ZREM`.
   @_disfavoredOverload public static func zrem(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) -> Self
-  where Value == Int {
-    Self(.init("ZREM").value(key).values(members)) { try $0.asInteger() }
-  }
-  /// Returns the rank of a member, counted from the highest score. `ZREVRANK`.
+  where Value == Int { Self(.init("ZREM").value(key).values(members)) { try $0.asInteger() } }
+  /// Returns the rank of a member, counted from the highest score. This is the command `ZREVRANK`.
   @_disfavoredOverload public static func zrevrank(
     _ key: some KeyspaceBytes, member: some KeyspaceBytes, withscore: Bool = false
-  ) -> Self
-  where Value == MemberRank? {
+  ) -> Self where Value == MemberRank? {
     Self(.init("ZREVRANK").value(key).value(member).word("WITHSCORE", if: withscore)) { try $0.asMemberRank() }
   }
-  /// Walks over the members of a sorted set in steps. `ZSCAN`.
+  /// Walks over the members of a sorted set in steps. This is the command `ZSCAN`.
   @_disfavoredOverload public static func zscan(
     _ key: some KeyspaceBytes, cursor: Int, pattern: Bytes? = nil, count: Int? = nil
-  ) -> Self
-  where Value == ScanPage<[KeyspaceContent.Scored]> {
+  ) -> Self where Value == ScanPage<[KeyspaceContent.Scored]> {
     Self(.init("ZSCAN").value(key).cursor(cursor).part(pattern, after: "MATCH").part(count, after: "COUNT")) {
       try $0.asScoredScanPage()
     }
   }
-  /// Returns the score of a member. `ZSCORE`.
+  /// Returns the score of a member. This is the command `ZSCORE`.
   @_disfavoredOverload public static func zscore(_ key: some KeyspaceBytes, member: some KeyspaceBytes) -> Self
-  where Value == Double? {
-    Self(.init("ZSCORE").value(key).value(member)) { try $0.asOptionalDouble() }
-  }
+  where Value == Double? { Self(.init("ZSCORE").value(key).value(member)) { try $0.asOptionalDouble() } }
 }

@@ -6,26 +6,30 @@
   public import Foundation
 #endif
 
-/// Options of `XACKDEL`.
+/// The types of the options that the command `XACKDEL` takes.
 public enum XACKDEL {
-  /// One of `KEEPREF | DELREF | ACKED`.
+  /// A choice between these options of `XACKDEL`: `KEEPREF | DELREF | ACKED`.
   public enum Condition: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `KEEPREF`
+    /// Removes entries, but leaves them in the pending lists of consumer groups. This is `KEEPREF` in the syntax of
+    /// `XACKDEL`.
     case keepref = "KEEPREF"
-    /// `DELREF`
+    /// Removes entries, and also removes them from the pending lists of all consumer groups. This is `DELREF` in the
+    /// syntax of `XACKDEL`.
     case delref = "DELREF"
-    /// `ACKED`
+    /// Removes only the entries that all consumer groups have read and acknowledged. This is `ACKED` in the syntax of
+    /// `XACKDEL`.
     case acked = "ACKED"
   }
 }
 
-/// Options of `XGROUP CREATE`.
+/// The types of the options that the command `XGROUP CREATE` takes.
 public enum XGROUPCREATE {
-  /// One of `id | $`.
+  /// A choice between these options of `XGROUP CREATE`: `id | $`.
   public enum IdSelector: KeyspaceRequestPart, Hashable, Sendable {
-    /// `id`
+    /// Makes the group deliver the entries after this id. This is `id` in the syntax of `XGROUP CREATE`.
     case id(Bytes)
-    /// `$`
+    /// Makes the group deliver only the entries that are added from now on. This is `$` in the syntax of `XGROUP
+    /// CREATE`.
     case newId
 
     package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
@@ -37,13 +41,14 @@ public enum XGROUPCREATE {
   }
 }
 
-/// Options of `XGROUP SETID`.
+/// The types of the options that the command `XGROUP SETID` takes.
 public enum XGROUPSETID {
-  /// One of `id | $`.
+  /// A choice between these options of `XGROUP SETID`: `id | $`.
   public enum IdSelector: KeyspaceRequestPart, Hashable, Sendable {
-    /// `id`
+    /// Makes the group deliver the entries after this id. This is `id` in the syntax of `XGROUP SETID`.
     case id(Bytes)
-    /// `$`
+    /// Makes the group deliver only the entries that are added from now on. This is `$` in the syntax of `XGROUP
+    /// SETID`.
     case newId
 
     package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
@@ -55,34 +60,37 @@ public enum XGROUPSETID {
   }
 }
 
-/// Options of `XNACK`.
+/// The types of the options that the command `XNACK` takes.
 public enum XNACK {
-  /// One of `SILENT | FAIL | FATAL`.
+  /// A choice between these options of `XNACK`: `SILENT | FAIL | FATAL`.
   public enum Mode: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `SILENT`
+    /// Reduces the delivery count of each entry by one. This is `SILENT` in the syntax of `XNACK`.
     case silent = "SILENT"
-    /// `FAIL`
+    /// Leaves the delivery count of each entry unchanged. This is `FAIL` in the syntax of `XNACK`.
     case fail = "FAIL"
-    /// `FATAL`
+    /// Marks each entry as failed for good, by setting its delivery count to the maximum. This is `FATAL` in the syntax
+    /// of `XNACK`.
     case fatal = "FATAL"
   }
 }
 
-/// Options of `XPENDING`.
+/// The types of the options that the command `XPENDING` takes.
 public enum XPENDING {
-  /// `[IDLE min-idle-time] start end count [consumer]`
+  /// Arguments that `XPENDING` takes together: `[IDLE min-idle-time] start end count [consumer]`.
   public struct Filters: KeyspaceRequestPart, Hashable, Sendable {
-    /// `[IDLE min-idle-time]`
+    /// The minimum time since an entry's last delivery, in milliseconds. This is `[IDLE min-idle-time]` in the syntax
+    /// of `XPENDING`.
     public var minIdleTime: Int?
-    /// `start`
+    /// The lowest id to return. This is `start` in the syntax of `XPENDING`.
     public var start: Bytes
-    /// `end`
+    /// The highest id to return. This is `end` in the syntax of `XPENDING`.
     public var end: Bytes
-    /// `count`
+    /// The maximum number of results to return. This is `count` in the syntax of `XPENDING`.
     public var count: Int
-    /// `[consumer]`
+    /// The consumer whose pending entries are returned, or nil for all consumers. This is `[consumer]` in the syntax of
+    /// `XPENDING`.
     public var consumer: Bytes?
-    /// `[IDLE min-idle-time] start end count [consumer]`
+    /// Creates the arguments `[IDLE min-idle-time] start end count [consumer]` of `XPENDING`.
     public init(
       minIdleTime: Int? = nil, start: some KeyspaceBytes, end: some KeyspaceBytes, count: Int, consumer: Bytes? = nil
     ) {
@@ -98,15 +106,15 @@ public enum XPENDING {
   }
 }
 
-/// Options of `XREADGROUP`.
+/// The types of the options that the command `XREADGROUP` takes.
 public enum XREADGROUP {
-  /// `group consumer`
+  /// Arguments that `XREADGROUP` takes together: `group consumer`.
   public struct GroupBlock: KeyspaceRequestPart, Hashable, Sendable {
-    /// `group`
+    /// The name of the consumer group. This is `group` in the syntax of `XREADGROUP`.
     public var group: Bytes
-    /// `consumer`
+    /// The name of the consumer within the group. This is `consumer` in the syntax of `XREADGROUP`.
     public var consumer: Bytes
-    /// `group consumer`
+    /// Creates the arguments `group consumer` of `XREADGROUP`.
     public init(group: some KeyspaceBytes, consumer: some KeyspaceBytes) {
       self.group = Bytes(group)
       self.consumer = Bytes(consumer)
@@ -116,13 +124,13 @@ public enum XREADGROUP {
     }
   }
 
-  /// `key … id …`
+  /// Arguments that `XREADGROUP` takes together: `key … id …`.
   public struct Streams: KeyspaceRequestPart, Hashable, Sendable {
-    /// `key …`
+    /// The keys of the streams to read. This is `key …` in the syntax of `XREADGROUP`.
     public var keys: [Bytes]
-    /// `id …`
+    /// For each stream, the id after which to read. This is `id …` in the syntax of `XREADGROUP`.
     public var ids: [Bytes]
-    /// `key … id …`
+    /// Creates the arguments `key … id …` of `XREADGROUP`.
     public init(keys: [some KeyspaceBytes], ids: [some KeyspaceBytes]) {
       self.keys = keys.map { Bytes($0) }
       self.ids = ids.map { Bytes($0) }
@@ -134,17 +142,15 @@ public enum XREADGROUP {
 extension KeyspaceReading where Self: ~Copyable {
   /// Describes the consumers of a group.
   ///
-  /// `XINFO CONSUMERS`, since Redis 5.0.0. Complexity: O(N) in the consumers.
+  /// This is the command `XINFO CONSUMERS`, available since Redis 5.0.0. Complexity: O(N) in the consumers.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func xinfoConsumers(_ key: some KeyspaceBytes, group: some KeyspaceBytes) throws(TernError)
     -> [StreamConsumerInfo]
-  {
-    try run(.xinfoConsumers(key, group: group))
-  }
+  { try run(.xinfoConsumers(key, group: group)) }
 
   /// Describes the consumer groups of a stream.
   ///
-  /// `XINFO GROUPS`, since Redis 5.0.0. Complexity: O(N) in the groups.
+  /// This is the command `XINFO GROUPS`, available since Redis 5.0.0. Complexity: O(N) in the groups.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func xinfoGroups(_ key: some KeyspaceBytes) throws(TernError) -> [StreamGroupInfo] {
     try run(.xinfoGroups(key))
@@ -152,27 +158,27 @@ extension KeyspaceReading where Self: ~Copyable {
 
   /// Lists the messages that a group has not acknowledged.
   ///
-  /// `XPENDING`, since Redis 5.0.0. Complexity: O(N) in the messages returned, or looked at with `IDLE`.
+  /// This is the command `XPENDING`, available since Redis 5.0.0. Complexity: O(N) in the messages returned, or looked
+  /// at with `IDLE`.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func xpending(_ key: some KeyspaceBytes, group: some KeyspaceBytes, filters: XPENDING.Filters? = nil)
-    throws(TernError)
-    -> StreamPending
+    throws(TernError) -> StreamPending
   { try run(.xpending(key, group: group, filters: filters)) }
 }
 
 extension KeyspaceWriting where Self: ~Copyable {
   /// Tells a group that messages have been dealt with.
   ///
-  /// `XACK`, since Redis 5.0.0. Complexity: O(N) in the ids given.
+  /// This is the command `XACK`, available since Redis 5.0.0. Complexity: O(N) in the ids given.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func xack(_ key: some KeyspaceBytes, group: some KeyspaceBytes, ids: [some KeyspaceBytes])
-    throws(TernError)
-    -> Int
+    throws(TernError) -> Int
   { try run(.xack(key, group: group, ids: ids)) }
 
   /// Tells a group that messages have been dealt with, and removes them from the stream.
   ///
-  /// `XACKDEL`, since Redis 8.2.0. Complexity: O(log N) an id and group, N pending in the group.
+  /// This is the command `XACKDEL`, available since Redis 8.2.0. Complexity: O(log N) an id and group, N pending in the
+  /// group.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func xackdel(
     _ key: some KeyspaceBytes, group: some KeyspaceBytes, condition: XACKDEL.Condition? = nil, ids: [some KeyspaceBytes]
@@ -180,7 +186,7 @@ extension KeyspaceWriting where Self: ~Copyable {
 
   /// Gives a consumer the messages that others have left pending for long.
   ///
-  /// `XAUTOCLAIM`, since Redis 6.2.0. Complexity: O(1) for a small `COUNT`.
+  /// This is the command `XAUTOCLAIM`, available since Redis 6.2.0. Complexity: O(1) for a small `COUNT`.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func xautoclaim(
     _ key: some KeyspaceBytes, group: some KeyspaceBytes, consumer: some KeyspaceBytes, minIdleTime: some KeyspaceBytes,
@@ -193,24 +199,22 @@ extension KeyspaceWriting where Self: ~Copyable {
 
   /// Gives pending messages to a consumer.
   ///
-  /// `XCLAIM`, since Redis 5.0.0. Complexity: O(log N) an id, N pending in the group.
+  /// This is the command `XCLAIM`, available since Redis 5.0.0. Complexity: O(log N) an id, N pending in the group.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func xclaim(
     _ key: some KeyspaceBytes, group: some KeyspaceBytes, consumer: some KeyspaceBytes, minIdleTime: some KeyspaceBytes,
     ids: [some KeyspaceBytes], ms: Int? = nil, unixTimeMilliseconds: Date? = nil, count: Int? = nil,
-    force: Bool = false,
-    justid: Bool = false, lastid: Bytes? = nil
+    force: Bool = false, justid: Bool = false, lastid: Bytes? = nil
   ) throws(TernError) -> ClaimedEntries {
     try run(
       .xclaim(
         key, group: group, consumer: consumer, minIdleTime: minIdleTime, ids: ids, ms: ms,
-        unixTimeMilliseconds: unixTimeMilliseconds,
-        count: count, force: force, justid: justid, lastid: lastid))
+        unixTimeMilliseconds: unixTimeMilliseconds, count: count, force: force, justid: justid, lastid: lastid))
   }
 
   /// Makes a consumer group.
   ///
-  /// `XGROUP CREATE`, since Redis 5.0.0. Complexity: O(1).
+  /// This is the command `XGROUP CREATE`, available since Redis 5.0.0. Complexity: O(1).
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func xgroupCreate(
     _ key: some KeyspaceBytes, group: some KeyspaceBytes, idSelector: XGROUPCREATE.IdSelector, mkstream: Bool = false,
@@ -221,58 +225,50 @@ extension KeyspaceWriting where Self: ~Copyable {
 
   /// Adds a consumer to a group.
   ///
-  /// `XGROUP CREATECONSUMER`, since Redis 6.2.0. Complexity: O(1).
+  /// This is the command `XGROUP CREATECONSUMER`, available since Redis 6.2.0. Complexity: O(1).
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func xgroupCreateconsumer(
     _ key: some KeyspaceBytes, group: some KeyspaceBytes, consumer: some KeyspaceBytes
-  )
-    throws(TernError) -> Int
-  { try run(.xgroupCreateconsumer(key, group: group, consumer: consumer)) }
+  ) throws(TernError) -> Int { try run(.xgroupCreateconsumer(key, group: group, consumer: consumer)) }
 
   /// Removes a consumer of a group.
   ///
-  /// `XGROUP DELCONSUMER`, since Redis 5.0.0. Complexity: O(N) in what is pending for it.
+  /// This is the command `XGROUP DELCONSUMER`, available since Redis 5.0.0. Complexity: O(N) in what is pending for it.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func xgroupDelconsumer(
     _ key: some KeyspaceBytes, group: some KeyspaceBytes, consumer: some KeyspaceBytes
-  )
-    throws(TernError) -> Int
-  { try run(.xgroupDelconsumer(key, group: group, consumer: consumer)) }
+  ) throws(TernError) -> Int { try run(.xgroupDelconsumer(key, group: group, consumer: consumer)) }
 
   /// Removes a consumer group.
   ///
-  /// `XGROUP DESTROY`, since Redis 5.0.0. Complexity: O(N) in what is pending in the group.
+  /// This is the command `XGROUP DESTROY`, available since Redis 5.0.0. Complexity: O(N) in what is pending in the
+  /// group.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func xgroupDestroy(_ key: some KeyspaceBytes, group: some KeyspaceBytes) throws(TernError)
     -> Int
-  {
-    try run(.xgroupDestroy(key, group: group))
-  }
+  { try run(.xgroupDestroy(key, group: group)) }
 
   /// Sets which entry a group was given last.
   ///
-  /// `XGROUP SETID`, since Redis 5.0.0. Complexity: O(1).
+  /// This is the command `XGROUP SETID`, available since Redis 5.0.0. Complexity: O(1).
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func xgroupSetid(
     _ key: some KeyspaceBytes, group: some KeyspaceBytes, idSelector: XGROUPSETID.IdSelector, entriesread: Int? = nil
-  )
-    throws(TernError)
-  { try run(.xgroupSetid(key, group: group, idSelector: idSelector, entriesread: entriesread)) }
+  ) throws(TernError) { try run(.xgroupSetid(key, group: group, idSelector: idSelector, entriesread: entriesread)) }
 
   /// Gives pending entries back to their group.
   ///
-  /// `XNACK`, since Redis 8.8.0. Complexity: O(log N) an id, N pending in the group.
+  /// This is the command `XNACK`, available since Redis 8.8.0. Complexity: O(log N) an id, N pending in the group.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func xnack(
     _ key: some KeyspaceBytes, group: some KeyspaceBytes, mode: XNACK.Mode, ids: [some KeyspaceBytes],
-    count: Int? = nil,
-    force: Bool = false
+    count: Int? = nil, force: Bool = false
   ) throws(TernError) -> Int { try run(.xnack(key, group: group, mode: mode, ids: ids, count: count, force: force)) }
 
   /// Returns messages of streams to a group's consumer, and may wait for some.
   ///
-  /// `XREADGROUP`, since Redis 5.0.0. Complexity: O(N) in the entries returned; with `CLAIM` also in what is pending in
-  /// the group.
+  /// This is the command `XREADGROUP`, available since Redis 5.0.0. Complexity: O(N) in the entries returned; with
+  /// `CLAIM` also in what is pending in the group.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @_disfavoredOverload @discardableResult public func xreadgroup(
     groupBlock: XREADGROUP.GroupBlock, count: Int? = nil, minIdleTime: Int? = nil, noack: Bool = false,
@@ -285,37 +281,32 @@ extension KeyspaceWriting where Self: ~Copyable {
 extension Node {
   /// Returns messages of streams to a group's consumer, and may wait for some.
   ///
-  /// `XREADGROUP`, since Redis 5.0.0. Complexity: O(N) in the entries returned; with `CLAIM` also in what is pending in
-  /// the group.
+  /// This is the command `XREADGROUP`, available since Redis 5.0.0. Complexity: O(N) in the entries returned; with
+  /// `CLAIM` also in what is pending in the group.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see
   ///   <doc:TypedCommands#Errors>.
   @_disfavoredOverload @discardableResult public func xreadgroup(
     groupBlock: XREADGROUP.GroupBlock, count: Int? = nil, milliseconds: Int, minIdleTime: Int? = nil,
-    noack: Bool = false,
-    streams: XREADGROUP.Streams
+    noack: Bool = false, streams: XREADGROUP.Streams
   ) async throws -> [StreamEntries] {
     try await executeWaiting(
       .init("XREADGROUP").part(groupBlock, after: "GROUP").part(count, after: "COUNT").value(
         milliseconds, after: "BLOCK"
-      ).part(
-        minIdleTime, after: "CLAIM"
-      ).word("NOACK", if: noack).part(streams, after: "STREAMS")
+      ).part(minIdleTime, after: "CLAIM").word("NOACK", if: noack).part(streams, after: "STREAMS")
     ).asStreams()
   }
 }
 
 extension Leader {
-  /// Tells a group that messages have been dealt with. `XACK`.
+  /// Tells a group that messages have been dealt with. This is the command `XACK`.
   @discardableResult public func xack(_ key: some KeyspaceBytes, group: some KeyspaceBytes, ids: [some KeyspaceBytes])
     async throws -> Int
-  {
-    try await run(.xack(key, group: group, ids: ids))
-  }
-  /// Tells a group that messages have been dealt with, and removes them from the stream. `XACKDEL`.
+  { try await run(.xack(key, group: group, ids: ids)) }
+  /// Tells a group that messages have been dealt with, and removes them from the stream. This is the command `XACKDEL`.
   @discardableResult public func xackdel(
     _ key: some KeyspaceBytes, group: some KeyspaceBytes, condition: XACKDEL.Condition? = nil, ids: [some KeyspaceBytes]
   ) async throws -> [Int] { try await run(.xackdel(key, group: group, condition: condition, ids: ids)) }
-  /// Gives a consumer the messages that others have left pending for long. `XAUTOCLAIM`.
+  /// Gives a consumer the messages that others have left pending for long. This is the command `XAUTOCLAIM`.
   @discardableResult public func xautoclaim(
     _ key: some KeyspaceBytes, group: some KeyspaceBytes, consumer: some KeyspaceBytes, minIdleTime: some KeyspaceBytes,
     start: some KeyspaceBytes, count: Int? = nil, justid: Bool = false
@@ -324,20 +315,18 @@ extension Leader {
       .xautoclaim(
         key, group: group, consumer: consumer, minIdleTime: minIdleTime, start: start, count: count, justid: justid))
   }
-  /// Gives pending messages to a consumer. `XCLAIM`.
+  /// Gives pending messages to a consumer. This is the command `XCLAIM`.
   @discardableResult public func xclaim(
     _ key: some KeyspaceBytes, group: some KeyspaceBytes, consumer: some KeyspaceBytes, minIdleTime: some KeyspaceBytes,
     ids: [some KeyspaceBytes], ms: Int? = nil, unixTimeMilliseconds: Date? = nil, count: Int? = nil,
-    force: Bool = false,
-    justid: Bool = false, lastid: Bytes? = nil
+    force: Bool = false, justid: Bool = false, lastid: Bytes? = nil
   ) async throws -> ClaimedEntries {
     try await run(
       .xclaim(
         key, group: group, consumer: consumer, minIdleTime: minIdleTime, ids: ids, ms: ms,
-        unixTimeMilliseconds: unixTimeMilliseconds,
-        count: count, force: force, justid: justid, lastid: lastid))
+        unixTimeMilliseconds: unixTimeMilliseconds, count: count, force: force, justid: justid, lastid: lastid))
   }
-  /// Makes a consumer group. `XGROUP CREATE`.
+  /// Makes a consumer group. This is the command `XGROUP CREATE`.
   public func xgroupCreate(
     _ key: some KeyspaceBytes, group: some KeyspaceBytes, idSelector: XGROUPCREATE.IdSelector, mkstream: Bool = false,
     entriesread: Int? = nil
@@ -345,49 +334,38 @@ extension Leader {
     try await run(
       .xgroupCreate(key, group: group, idSelector: idSelector, mkstream: mkstream, entriesread: entriesread))
   }
-  /// Adds a consumer to a group. `XGROUP CREATECONSUMER`.
+  /// Adds a consumer to a group. This is the command `XGROUP CREATECONSUMER`.
   @discardableResult public func xgroupCreateconsumer(
     _ key: some KeyspaceBytes, group: some KeyspaceBytes, consumer: some KeyspaceBytes
-  )
-    async throws -> Int
-  { try await run(.xgroupCreateconsumer(key, group: group, consumer: consumer)) }
-  /// Removes a consumer of a group. `XGROUP DELCONSUMER`.
+  ) async throws -> Int { try await run(.xgroupCreateconsumer(key, group: group, consumer: consumer)) }
+  /// Removes a consumer of a group. This is the command `XGROUP DELCONSUMER`.
   @discardableResult public func xgroupDelconsumer(
     _ key: some KeyspaceBytes, group: some KeyspaceBytes, consumer: some KeyspaceBytes
-  )
-    async throws -> Int
-  { try await run(.xgroupDelconsumer(key, group: group, consumer: consumer)) }
-  /// Removes a consumer group. `XGROUP DESTROY`.
+  ) async throws -> Int { try await run(.xgroupDelconsumer(key, group: group, consumer: consumer)) }
+  /// Removes a consumer group. This is the command `XGROUP DESTROY`.
   @discardableResult public func xgroupDestroy(_ key: some KeyspaceBytes, group: some KeyspaceBytes) async throws -> Int
-  {
-    try await run(.xgroupDestroy(key, group: group))
-  }
-  /// Sets which entry a group was given last. `XGROUP SETID`.
+  { try await run(.xgroupDestroy(key, group: group)) }
+  /// Sets which entry a group was given last. This is the command `XGROUP SETID`.
   public func xgroupSetid(
     _ key: some KeyspaceBytes, group: some KeyspaceBytes, idSelector: XGROUPSETID.IdSelector, entriesread: Int? = nil
-  )
-    async throws
-  { try await run(.xgroupSetid(key, group: group, idSelector: idSelector, entriesread: entriesread)) }
-  /// Describes the consumers of a group. `XINFO CONSUMERS`.
+  ) async throws { try await run(.xgroupSetid(key, group: group, idSelector: idSelector, entriesread: entriesread)) }
+  /// Describes the consumers of a group. This is the command `XINFO CONSUMERS`.
   public func xinfoConsumers(_ key: some KeyspaceBytes, group: some KeyspaceBytes) async throws -> [StreamConsumerInfo]
-  {
-    try await run(.xinfoConsumers(key, group: group))
-  }
-  /// Describes the consumer groups of a stream. `XINFO GROUPS`.
+  { try await run(.xinfoConsumers(key, group: group)) }
+  /// Describes the consumer groups of a stream. This is the command `XINFO GROUPS`.
   public func xinfoGroups(_ key: some KeyspaceBytes) async throws -> [StreamGroupInfo] {
     try await run(.xinfoGroups(key))
   }
-  /// Gives pending entries back to their group. `XNACK`.
+  /// Gives pending entries back to their group. This is the command `XNACK`.
   @discardableResult public func xnack(
     _ key: some KeyspaceBytes, group: some KeyspaceBytes, mode: XNACK.Mode, ids: [some KeyspaceBytes],
-    count: Int? = nil,
-    force: Bool = false
+    count: Int? = nil, force: Bool = false
   ) async throws -> Int { try await run(.xnack(key, group: group, mode: mode, ids: ids, count: count, force: force)) }
-  /// Lists the messages that a group has not acknowledged. `XPENDING`.
+  /// Lists the messages that a group has not acknowledged. This is the command `XPENDING`.
   public func xpending(_ key: some KeyspaceBytes, group: some KeyspaceBytes, filters: XPENDING.Filters? = nil)
     async throws -> StreamPending
   { try await run(.xpending(key, group: group, filters: filters)) }
-  /// Returns messages of streams to a group's consumer, and may wait for some. `XREADGROUP`.
+  /// Returns messages of streams to a group's consumer, and may wait for some. This is the command `XREADGROUP`.
   @_disfavoredOverload @discardableResult public func xreadgroup(
     groupBlock: XREADGROUP.GroupBlock, count: Int? = nil, minIdleTime: Int? = nil, noack: Bool = false,
     streams: XREADGROUP.Streams
@@ -398,30 +376,26 @@ extension Leader {
 }
 
 extension KeyspaceLeading {
-  /// Returns messages of streams to a group's consumer, and may wait for some. `XREADGROUP`; see
+  /// Returns messages of streams to a group's consumer, and may wait for some. This is the command `XREADGROUP`. See
   /// <doc:Messages#Wait-for-elements>.
   @_disfavoredOverload @discardableResult public func xreadgroup(
     groupBlock: XREADGROUP.GroupBlock, count: Int? = nil, milliseconds: Int, minIdleTime: Int? = nil,
-    noack: Bool = false,
-    streams: XREADGROUP.Streams
+    noack: Bool = false, streams: XREADGROUP.Streams
   ) async throws -> [StreamEntries] {
     try await executeWaiting(
       .init("XREADGROUP").part(groupBlock, after: "GROUP").part(count, after: "COUNT").value(
         milliseconds, after: "BLOCK"
-      ).part(
-        minIdleTime, after: "CLAIM"
-      ).word("NOACK", if: noack).part(streams, after: "STREAMS")
+      ).part(minIdleTime, after: "CLAIM").word("NOACK", if: noack).part(streams, after: "STREAMS")
     ).asStreams()
   }
 }
 
 extension KeyspaceCommand {
-  /// Tells a group that messages have been dealt with. `XACK`.
+  /// Tells a group that messages have been dealt with. This is the command `XACK`.
   @_disfavoredOverload public static func xack(
     _ key: some KeyspaceBytes, group: some KeyspaceBytes, ids: [some KeyspaceBytes]
-  ) -> Self
-  where Value == Int { Self(.init("XACK").value(key).value(group).values(ids)) { try $0.asInteger() } }
-  /// Tells a group that messages have been dealt with, and removes them from the stream. `XACKDEL`.
+  ) -> Self where Value == Int { Self(.init("XACK").value(key).value(group).values(ids)) { try $0.asInteger() } }
+  /// Tells a group that messages have been dealt with, and removes them from the stream. This is the command `XACKDEL`.
   @_disfavoredOverload public static func xackdel(
     _ key: some KeyspaceBytes, group: some KeyspaceBytes, condition: XACKDEL.Condition? = nil, ids: [some KeyspaceBytes]
   ) -> Self where Value == [Int] {
@@ -429,7 +403,7 @@ extension KeyspaceCommand {
       try $0.asIntegerArray()
     }
   }
-  /// Gives a consumer the messages that others have left pending for long. `XAUTOCLAIM`.
+  /// Gives a consumer the messages that others have left pending for long. This is the command `XAUTOCLAIM`.
   @_disfavoredOverload public static func xautoclaim(
     _ key: some KeyspaceBytes, group: some KeyspaceBytes, consumer: some KeyspaceBytes, minIdleTime: some KeyspaceBytes,
     start: some KeyspaceBytes, count: Int? = nil, justid: Bool = false
@@ -437,26 +411,23 @@ extension KeyspaceCommand {
     Self(
       .init("XAUTOCLAIM").value(key).value(group).value(consumer).value(minIdleTime).value(start).part(
         count, after: "COUNT"
-      ).word(
-        "JUSTID", if: justid)
+      ).word("JUSTID", if: justid)
     ) { try $0.asAutoClaimed(hasOnlyIDs: justid) }
   }
-  /// Gives pending messages to a consumer. `XCLAIM`.
+  /// Gives pending messages to a consumer. This is the command `XCLAIM`.
   @_disfavoredOverload public static func xclaim(
     _ key: some KeyspaceBytes, group: some KeyspaceBytes, consumer: some KeyspaceBytes, minIdleTime: some KeyspaceBytes,
     ids: [some KeyspaceBytes], ms: Int? = nil, unixTimeMilliseconds: Date? = nil, count: Int? = nil,
-    force: Bool = false,
-    justid: Bool = false, lastid: Bytes? = nil
+    force: Bool = false, justid: Bool = false, lastid: Bytes? = nil
   ) -> Self where Value == ClaimedEntries {
     Self(
       .init("XCLAIM").value(key).value(group).value(consumer).value(minIdleTime).values(ids).part(ms, after: "IDLE")
-        .time(
-          unixTimeMilliseconds, after: "TIME", inMilliseconds: true
-        ).part(count, after: "RETRYCOUNT").word("FORCE", if: force).word("JUSTID", if: justid).part(
-          lastid, after: "LASTID")
+        .time(unixTimeMilliseconds, after: "TIME", inMilliseconds: true).part(count, after: "RETRYCOUNT").word(
+          "FORCE", if: force
+        ).word("JUSTID", if: justid).part(lastid, after: "LASTID")
     ) { try $0.asClaimedEntries(hasOnlyIDs: justid) }
   }
-  /// Makes a consumer group. `XGROUP CREATE`.
+  /// Makes a consumer group. This is the command `XGROUP CREATE`.
   @_disfavoredOverload public static func xgroupCreate(
     _ key: some KeyspaceBytes, group: some KeyspaceBytes, idSelector: XGROUPCREATE.IdSelector, mkstream: Bool = false,
     entriesread: Int? = nil
@@ -466,71 +437,61 @@ extension KeyspaceCommand {
         entriesread, after: "ENTRIESREAD")
     ) { _ in }
   }
-  /// Adds a consumer to a group. `XGROUP CREATECONSUMER`.
+  /// Adds a consumer to a group. This is the command `XGROUP CREATECONSUMER`.
   @_disfavoredOverload public static func xgroupCreateconsumer(
     _ key: some KeyspaceBytes, group: some KeyspaceBytes, consumer: some KeyspaceBytes
   ) -> Self where Value == Int {
     Self(.init("XGROUP").word("CREATECONSUMER").value(key).value(group).value(consumer)) { try $0.asInteger() }
   }
-  /// Removes a consumer of a group. `XGROUP DELCONSUMER`.
+  /// Removes a consumer of a group. This is the command `XGROUP DELCONSUMER`.
   @_disfavoredOverload public static func xgroupDelconsumer(
     _ key: some KeyspaceBytes, group: some KeyspaceBytes, consumer: some KeyspaceBytes
   ) -> Self where Value == Int {
     Self(.init("XGROUP").word("DELCONSUMER").value(key).value(group).value(consumer)) { try $0.asInteger() }
   }
-  /// Removes a consumer group. `XGROUP DESTROY`.
+  /// Removes a consumer group. This is the command `XGROUP DESTROY`.
   @_disfavoredOverload public static func xgroupDestroy(_ key: some KeyspaceBytes, group: some KeyspaceBytes) -> Self
-  where Value == Int {
-    Self(.init("XGROUP").word("DESTROY").value(key).value(group)) { try $0.asInteger() }
-  }
-  /// Sets which entry a group was given last. `XGROUP SETID`.
+  where Value == Int { Self(.init("XGROUP").word("DESTROY").value(key).value(group)) { try $0.asInteger() } }
+  /// Sets which entry a group was given last. This is the command `XGROUP SETID`.
   @_disfavoredOverload public static func xgroupSetid(
     _ key: some KeyspaceBytes, group: some KeyspaceBytes, idSelector: XGROUPSETID.IdSelector, entriesread: Int? = nil
   ) -> Self where Value == Void {
     Self(.init("XGROUP").word("SETID").value(key).value(group).part(idSelector).part(entriesread, after: "ENTRIESREAD"))
     { _ in }
   }
-  /// Describes the consumers of a group. `XINFO CONSUMERS`.
+  /// Describes the consumers of a group. This is the command `XINFO CONSUMERS`.
   @_disfavoredOverload public static func xinfoConsumers(_ key: some KeyspaceBytes, group: some KeyspaceBytes) -> Self
   where Value == [StreamConsumerInfo] {
     Self(.init("XINFO").word("CONSUMERS").value(key).value(group)) { try $0.asStreamConsumers() }
   }
-  /// Describes the consumer groups of a stream. `XINFO GROUPS`.
+  /// Describes the consumer groups of a stream. This is the command `XINFO GROUPS`.
   @_disfavoredOverload public static func xinfoGroups(_ key: some KeyspaceBytes) -> Self
-  where Value == [StreamGroupInfo] {
-    Self(.init("XINFO").word("GROUPS").value(key)) { try $0.asStreamGroups() }
-  }
-  /// Gives pending entries back to their group. `XNACK`.
+  where Value == [StreamGroupInfo] { Self(.init("XINFO").word("GROUPS").value(key)) { try $0.asStreamGroups() } }
+  /// Gives pending entries back to their group. This is the command `XNACK`.
   @_disfavoredOverload public static func xnack(
     _ key: some KeyspaceBytes, group: some KeyspaceBytes, mode: XNACK.Mode, ids: [some KeyspaceBytes],
-    count: Int? = nil,
-    force: Bool = false
+    count: Int? = nil, force: Bool = false
   ) -> Self where Value == Int {
     Self(
       .init("XNACK").value(key).value(group).part(mode).value(ids.count, after: "IDS").values(ids).part(
         count, after: "RETRYCOUNT"
-      ).word(
-        "FORCE", if: force)
+      ).word("FORCE", if: force)
     ) { try $0.asInteger() }
   }
-  /// Lists the messages that a group has not acknowledged. `XPENDING`.
+  /// Lists the messages that a group has not acknowledged. This is the command `XPENDING`.
   @_disfavoredOverload public static func xpending(
     _ key: some KeyspaceBytes, group: some KeyspaceBytes, filters: XPENDING.Filters? = nil
-  )
-    -> Self where Value == StreamPending
-  {
+  ) -> Self where Value == StreamPending {
     Self(.init("XPENDING").value(key).value(group).part(filters)) { try $0.asStreamPending(hasFilters: filters != nil) }
   }
-  /// Returns messages of streams to a group's consumer, and may wait for some. `XREADGROUP`.
+  /// Returns messages of streams to a group's consumer, and may wait for some. This is the command `XREADGROUP`.
   @_disfavoredOverload public static func xreadgroup(
     groupBlock: XREADGROUP.GroupBlock, count: Int? = nil, minIdleTime: Int? = nil, noack: Bool = false,
     streams: XREADGROUP.Streams
   ) -> Self where Value == [StreamEntries] {
     Self(
       .init("XREADGROUP").part(groupBlock, after: "GROUP").part(count, after: "COUNT").part(minIdleTime, after: "CLAIM")
-        .word(
-          "NOACK", if: noack
-        ).part(streams, after: "STREAMS")
+        .word("NOACK", if: noack).part(streams, after: "STREAMS")
     ) { try $0.asStreams() }
   }
 }

@@ -1,46 +1,53 @@
 // Generated from the command table. To update it, run `swift run tern-generate`.
 
-/// Options of `XADD`.
+/// The types of the options that the command `XADD` takes.
 public enum XADD {
-  /// One of `MAXLEN | MINID`.
+  /// A choice between these options of `XADD`: `MAXLEN | MINID`.
   public enum Strategy: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `MAXLEN`
+    /// Trims the stream to a maximum number of entries. This is `MAXLEN` in the syntax of `XADD`.
     case maxlen = "MAXLEN"
-    /// `MINID`
+    /// Removes the entries whose ids are below the threshold. This is `MINID` in the syntax of `XADD`.
     case minid = "MINID"
   }
 
-  /// One of `= | ~`.
+  /// A choice between these options of `XADD`: `= | ~`.
   public enum Operator: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `=`
+    /// Trims exactly to the threshold. This is `=` in the syntax of `XADD`.
     case equal = "="
-    /// `~`
+    /// Trims approximately, which is faster but may keep some more entries. This is `~` in the syntax of `XADD`.
     case approximately = "~"
   }
 
-  /// One of `KEEPREF | DELREF | ACKED`.
+  /// A choice between these options of `XADD`: `KEEPREF | DELREF | ACKED`.
   public enum Condition: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `KEEPREF`
+    /// Removes entries, but leaves them in the pending lists of consumer groups. This is `KEEPREF` in the syntax of
+    /// `XADD`.
     case keepref = "KEEPREF"
-    /// `DELREF`
+    /// Removes entries, and also removes them from the pending lists of all consumer groups. This is `DELREF` in the
+    /// syntax of `XADD`.
     case delref = "DELREF"
-    /// `ACKED`
+    /// Removes only the entries that all consumer groups have read and acknowledged. This is `ACKED` in the syntax of
+    /// `XADD`.
     case acked = "ACKED"
   }
 
-  /// `<MAXLEN | MINID> [= | ~] threshold [LIMIT count] [KEEPREF | DELREF | ACKED]`
+  /// Arguments that `XADD` takes together: `<MAXLEN | MINID> [= | ~] threshold [LIMIT count] [KEEPREF | DELREF |
+  /// ACKED]`.
   public struct Trim: KeyspaceRequestPart, Hashable, Sendable {
-    /// `<MAXLEN | MINID>`
+    /// Whether the stream is trimmed by length or by id. This is `<MAXLEN | MINID>` in the syntax of `XADD`.
     public var strategy: Strategy
-    /// `[= | ~]`
+    /// Whether the stream is trimmed exactly or approximately, or nil for exactly. This is `[= | ~]` in the syntax of
+    /// `XADD`.
     public var `operator`: Operator?
-    /// `threshold`
+    /// The maximum number of entries, or the lowest id, to keep. This is `threshold` in the syntax of `XADD`.
     public var threshold: Bytes
-    /// `[LIMIT count]`
+    /// The maximum number of entries that approximate trimming removes. This is `[LIMIT count]` in the syntax of
+    /// `XADD`.
     public var count: Int?
-    /// `[KEEPREF | DELREF | ACKED]`
+    /// How trimming treats entries that consumer groups still refer to. This is `[KEEPREF | DELREF | ACKED]` in the
+    /// syntax of `XADD`.
     public var condition: Condition?
-    /// `<MAXLEN | MINID> [= | ~] threshold [LIMIT count] [KEEPREF | DELREF | ACKED]`
+    /// Creates the arguments `<MAXLEN | MINID> [= | ~] threshold [LIMIT count] [KEEPREF | DELREF | ACKED]` of `XADD`.
     public init(
       strategy: Strategy, `operator`: Operator? = nil, threshold: some KeyspaceBytes, count: Int? = nil,
       condition: Condition? = nil
@@ -56,11 +63,11 @@ public enum XADD {
     }
   }
 
-  /// One of `* | id`.
+  /// A choice between these options of `XADD`: `* | id`.
   public enum IdSelector: KeyspaceRequestPart, Hashable, Sendable {
-    /// `*`
+    /// Lets the server choose the new entry's id. This is `*` in the syntax of `XADD`.
     case autoId
-    /// `id`
+    /// Gives the new entry this id. This is `id` in the syntax of `XADD`.
     case id(Bytes)
 
     package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
@@ -71,13 +78,13 @@ public enum XADD {
     }
   }
 
-  /// `field value`
+  /// Arguments that `XADD` takes together: `field value`.
   public struct Data: KeyspaceRequestPart, Hashable, Sendable {
-    /// `field`
+    /// The name of the field. This is `field` in the syntax of `XADD`.
     public var field: Bytes
-    /// `value`
+    /// The value to store. This is `value` in the syntax of `XADD`.
     public var value: Bytes
-    /// `field value`
+    /// Creates the arguments `field value` of `XADD`.
     public init(field: some KeyspaceBytes, value: some KeyspaceBytes) {
       self.field = Bytes(field)
       self.value = Bytes(value)
@@ -86,26 +93,30 @@ public enum XADD {
   }
 }
 
-/// Options of `XDELEX`.
+/// The types of the options that the command `XDELEX` takes.
 public enum XDELEX {
-  /// One of `KEEPREF | DELREF | ACKED`.
+  /// A choice between these options of `XDELEX`: `KEEPREF | DELREF | ACKED`.
   public enum Condition: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `KEEPREF`
+    /// Removes entries, but leaves them in the pending lists of consumer groups. This is `KEEPREF` in the syntax of
+    /// `XDELEX`.
     case keepref = "KEEPREF"
-    /// `DELREF`
+    /// Removes entries, and also removes them from the pending lists of all consumer groups. This is `DELREF` in the
+    /// syntax of `XDELEX`.
     case delref = "DELREF"
-    /// `ACKED`
+    /// Removes only the entries that all consumer groups have read and acknowledged. This is `ACKED` in the syntax of
+    /// `XDELEX`.
     case acked = "ACKED"
   }
 }
 
-/// Options of `XINFO STREAM`.
+/// The types of the options that the command `XINFO STREAM` takes.
 public enum XINFOSTREAM {
-  /// `FULL [COUNT count]`
+  /// Arguments that `XINFO STREAM` takes together: `FULL [COUNT count]`.
   public struct FullBlock: KeyspaceRequestPart, Hashable, Sendable {
-    /// `[COUNT count]`
+    /// The maximum number of entries in each list of the result. This is `[COUNT count]` in the syntax of `XINFO
+    /// STREAM`.
     public var count: Int?
-    /// `FULL [COUNT count]`
+    /// Creates the arguments `FULL [COUNT count]` of `XINFO STREAM`.
     public init(count: Int? = nil) {
       self.count = count
     }
@@ -115,15 +126,15 @@ public enum XINFOSTREAM {
   }
 }
 
-/// Options of `XREAD`.
+/// The types of the options that the command `XREAD` takes.
 public enum XREAD {
-  /// `key … id …`
+  /// Arguments that `XREAD` takes together: `key … id …`.
   public struct Streams: KeyspaceRequestPart, Hashable, Sendable {
-    /// `key …`
+    /// The keys of the streams to read. This is `key …` in the syntax of `XREAD`.
     public var keys: [Bytes]
-    /// `id …`
+    /// For each stream, the id after which to read. This is `id …` in the syntax of `XREAD`.
     public var ids: [Bytes]
-    /// `key … id …`
+    /// Creates the arguments `key … id …` of `XREAD`.
     public init(keys: [some KeyspaceBytes], ids: [some KeyspaceBytes]) {
       self.keys = keys.map { Bytes($0) }
       self.ids = ids.map { Bytes($0) }
@@ -132,47 +143,54 @@ public enum XREAD {
   }
 }
 
-/// Options of `XTRIM`.
+/// The types of the options that the command `XTRIM` takes.
 public enum XTRIM {
-  /// One of `MAXLEN | MINID`.
+  /// A choice between these options of `XTRIM`: `MAXLEN | MINID`.
   public enum Strategy: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `MAXLEN`
+    /// Trims the stream to a maximum number of entries. This is `MAXLEN` in the syntax of `XTRIM`.
     case maxlen = "MAXLEN"
-    /// `MINID`
+    /// Removes the entries whose ids are below the threshold. This is `MINID` in the syntax of `XTRIM`.
     case minid = "MINID"
   }
 
-  /// One of `= | ~`.
+  /// A choice between these options of `XTRIM`: `= | ~`.
   public enum Operator: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `=`
+    /// Trims exactly to the threshold. This is `=` in the syntax of `XTRIM`.
     case equal = "="
-    /// `~`
+    /// Trims approximately, which is faster but may keep some more entries. This is `~` in the syntax of `XTRIM`.
     case approximately = "~"
   }
 
-  /// One of `KEEPREF | DELREF | ACKED`.
+  /// A choice between these options of `XTRIM`: `KEEPREF | DELREF | ACKED`.
   public enum Condition: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `KEEPREF`
+    /// Removes entries, but leaves them in the pending lists of consumer groups. This is `KEEPREF` in the syntax of
+    /// `XTRIM`.
     case keepref = "KEEPREF"
-    /// `DELREF`
+    /// Removes entries, and also removes them from the pending lists of all consumer groups. This is `DELREF` in the
+    /// syntax of `XTRIM`.
     case delref = "DELREF"
-    /// `ACKED`
+    /// Removes only the entries that all consumer groups have read and acknowledged. This is `ACKED` in the syntax of
+    /// `XTRIM`.
     case acked = "ACKED"
   }
 
-  /// `<MAXLEN | MINID> [= | ~] threshold [LIMIT count] [KEEPREF | DELREF | ACKED]`
+  /// Arguments that `XTRIM` takes together: `<MAXLEN | MINID> [= | ~] threshold [LIMIT count] [KEEPREF | DELREF |
+  /// ACKED]`.
   public struct Trim: KeyspaceRequestPart, Hashable, Sendable {
-    /// `<MAXLEN | MINID>`
+    /// Whether the stream is trimmed by length or by id. This is `<MAXLEN | MINID>` in the syntax of `XTRIM`.
     public var strategy: Strategy
-    /// `[= | ~]`
+    /// Whether the stream is trimmed exactly or approximately, or nil for exactly. This is `[= | ~]` in the syntax of
+    /// `XTRIM`.
     public var `operator`: Operator?
-    /// `threshold`
+    /// The maximum number of entries, or the lowest id, to keep. This is `threshold` in the syntax of `XTRIM`.
     public var threshold: Bytes
-    /// `[LIMIT count]`
+    /// The maximum number of entries that approximate trimming removes. This is `[LIMIT count]` in the syntax of
+    /// `XTRIM`.
     public var count: Int?
-    /// `[KEEPREF | DELREF | ACKED]`
+    /// How trimming treats entries that consumer groups still refer to. This is `[KEEPREF | DELREF | ACKED]` in the
+    /// syntax of `XTRIM`.
     public var condition: Condition?
-    /// `<MAXLEN | MINID> [= | ~] threshold [LIMIT count] [KEEPREF | DELREF | ACKED]`
+    /// Creates the arguments `<MAXLEN | MINID> [= | ~] threshold [LIMIT count] [KEEPREF | DELREF | ACKED]` of `XTRIM`.
     public init(
       strategy: Strategy, `operator`: Operator? = nil, threshold: some KeyspaceBytes, count: Int? = nil,
       condition: Condition? = nil
@@ -192,53 +210,47 @@ public enum XTRIM {
 extension KeyspaceReading where Self: ~Copyable {
   /// Describes a stream.
   ///
-  /// `XINFO STREAM`, since Redis 5.0.0. Complexity: O(1); with `FULL` O(N) in the entries and groups returned.
+  /// This is the command `XINFO STREAM`, available since Redis 5.0.0. Complexity: O(1); with `FULL` O(N) in the entries
+  /// and groups returned.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func xinfoStream(_ key: some KeyspaceBytes, fullBlock: XINFOSTREAM.FullBlock? = nil) throws(TernError)
     -> StreamInfo
-  {
-    try run(.xinfoStream(key, fullBlock: fullBlock))
-  }
+  { try run(.xinfoStream(key, fullBlock: fullBlock)) }
 
   /// Counts the entries of a stream.
   ///
-  /// `XLEN`, since Redis 5.0.0. Complexity: O(1).
+  /// This is the command `XLEN`, available since Redis 5.0.0. Complexity: O(1).
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func xlen(_ key: some KeyspaceBytes) throws(TernError) -> Int { try run(.xlen(key)) }
 
   /// Returns the entries with ids in a range.
   ///
-  /// `XRANGE`, since Redis 5.0.0. Complexity: O(N) in the entries returned.
+  /// This is the command `XRANGE`, available since Redis 5.0.0. Complexity: O(N) in the entries returned.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func xrange(_ key: some KeyspaceBytes, start: some KeyspaceBytes, end: some KeyspaceBytes, count: Int? = nil)
-    throws(TernError)
-    -> [KeyspaceContent.Entry]
+    throws(TernError) -> [KeyspaceContent.Entry]
   { try run(.xrange(key, start: start, end: end, count: count)) }
 
   /// Returns stream entries after the given ids, optionally waiting for them.
   ///
-  /// `XREAD`, since Redis 5.0.0. Complexity: O(N) in the entries returned.
+  /// This is the command `XREAD`, available since Redis 5.0.0. Complexity: O(N) in the entries returned.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @_disfavoredOverload public func xread(count: Int? = nil, streams: XREAD.Streams) throws(TernError) -> [StreamEntries]
-  {
-    try run(.xread(count: count, streams: streams))
-  }
+  { try run(.xread(count: count, streams: streams)) }
 
   /// Returns the entries with ids in a range, backwards.
   ///
-  /// `XREVRANGE`, since Redis 5.0.0. Complexity: O(N) in the entries returned.
+  /// This is the command `XREVRANGE`, available since Redis 5.0.0. Complexity: O(N) in the entries returned.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func xrevrange(
     _ key: some KeyspaceBytes, end: some KeyspaceBytes, start: some KeyspaceBytes, count: Int? = nil
-  ) throws(TernError)
-    -> [KeyspaceContent.Entry]
-  { try run(.xrevrange(key, end: end, start: start, count: count)) }
+  ) throws(TernError) -> [KeyspaceContent.Entry] { try run(.xrevrange(key, end: end, start: start, count: count)) }
 }
 
 extension KeyspaceWriting where Self: ~Copyable {
   /// Appends an entry to a stream.
   ///
-  /// `XADD`, since Redis 5.0.0. Complexity: O(1); O(N) in the entries trimmed.
+  /// This is the command `XADD`, available since Redis 5.0.0. Complexity: O(1); O(N) in the entries trimmed.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func xadd(
     _ key: some KeyspaceBytes, nomkstream: Bool = false, trim: XADD.Trim? = nil, idSelector: XADD.IdSelector,
@@ -249,7 +261,7 @@ extension KeyspaceWriting where Self: ~Copyable {
 
   /// Sets how long a stream remembers the messages of a producer, and how many.
   ///
-  /// `XCFGSET`, since Redis 8.6.0. Complexity: O(1).
+  /// This is the command `XCFGSET`, available since Redis 8.6.0. Complexity: O(1).
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func xcfgset(_ key: some KeyspaceBytes, idmpDuration: Int? = nil, idmpMaxsize: Int? = nil) throws(TernError) {
     try run(.xcfgset(key, idmpDuration: idmpDuration, idmpMaxsize: idmpMaxsize))
@@ -257,7 +269,7 @@ extension KeyspaceWriting where Self: ~Copyable {
 
   /// Removes entries of a stream.
   ///
-  /// `XDEL`, since Redis 5.0.0. Complexity: O(1) an id.
+  /// This is the command `XDEL`, available since Redis 5.0.0. Complexity: O(1) an id.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func xdel(_ key: some KeyspaceBytes, ids: [some KeyspaceBytes]) throws(TernError) -> Int {
     try run(.xdel(key, ids: ids))
@@ -265,27 +277,24 @@ extension KeyspaceWriting where Self: ~Copyable {
 
   /// Removes entries of a stream, with or without what consumer groups remember of them.
   ///
-  /// `XDELEX`, since Redis 8.2.0. Complexity: O(log N) an id and group, N pending in the group.
+  /// This is the command `XDELEX`, available since Redis 8.2.0. Complexity: O(log N) an id and group, N pending in the
+  /// group.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func xdelex(
     _ key: some KeyspaceBytes, condition: XDELEX.Condition? = nil, ids: [some KeyspaceBytes]
-  )
-    throws(TernError) -> [Int]
-  { try run(.xdelex(key, condition: condition, ids: ids)) }
+  ) throws(TernError) -> [Int] { try run(.xdelex(key, condition: condition, ids: ids)) }
 
   /// Sets the last id of a stream, for replication.
   ///
-  /// `XSETID`, since Redis 5.0.0. Complexity: O(1).
+  /// This is the command `XSETID`, available since Redis 5.0.0. Complexity: O(1).
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func xsetid(
     _ key: some KeyspaceBytes, lastId: some KeyspaceBytes, entriesAdded: Int? = nil, maxDeletedId: Bytes? = nil
-  )
-    throws(TernError)
-  { try run(.xsetid(key, lastId: lastId, entriesAdded: entriesAdded, maxDeletedId: maxDeletedId)) }
+  ) throws(TernError) { try run(.xsetid(key, lastId: lastId, entriesAdded: entriesAdded, maxDeletedId: maxDeletedId)) }
 
   /// Removes old entries of a stream.
   ///
-  /// `XTRIM`, since Redis 5.0.0. Complexity: O(N) in the entries removed.
+  /// This is the command `XTRIM`, available since Redis 5.0.0. Complexity: O(N) in the entries removed.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func xtrim(_ key: some KeyspaceBytes, trim: XTRIM.Trim) throws(TernError) -> Int {
     try run(.xtrim(key, trim: trim))
@@ -295,7 +304,7 @@ extension KeyspaceWriting where Self: ~Copyable {
 extension Node {
   /// Returns stream entries after the given ids, optionally waiting for them.
   ///
-  /// `XREAD`, since Redis 5.0.0. Complexity: O(N) in the entries returned.
+  /// This is the command `XREAD`, available since Redis 5.0.0. Complexity: O(N) in the entries returned.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see
   ///   <doc:TypedCommands#Errors>.
   @_disfavoredOverload public func xread(count: Int? = nil, milliseconds: Int, streams: XREAD.Streams) async throws
@@ -303,82 +312,71 @@ extension Node {
   {
     try await executeWaiting(
       .init("XREAD").part(count, after: "COUNT").value(milliseconds, after: "BLOCK").part(streams, after: "STREAMS")
-    )
-    .asStreams()
+    ).asStreams()
   }
 }
 
 extension Leader {
-  /// Appends an entry to a stream. `XADD`.
+  /// Appends an entry to a stream. This is the command `XADD`.
   @discardableResult public func xadd(
     _ key: some KeyspaceBytes, nomkstream: Bool = false, trim: XADD.Trim? = nil, idSelector: XADD.IdSelector,
     data: [XADD.Data]
   ) async throws -> Bytes? {
     try await run(.xadd(key, nomkstream: nomkstream, trim: trim, idSelector: idSelector, data: data))
   }
-  /// Sets how long a stream remembers the messages of a producer, and how many. `XCFGSET`.
+  /// Sets how long a stream remembers the messages of a producer, and how many. This is the command `XCFGSET`.
   public func xcfgset(_ key: some KeyspaceBytes, idmpDuration: Int? = nil, idmpMaxsize: Int? = nil) async throws {
     try await run(.xcfgset(key, idmpDuration: idmpDuration, idmpMaxsize: idmpMaxsize))
   }
-  /// Removes entries of a stream. `XDEL`.
+  /// Removes entries of a stream. This is the command `XDEL`.
   @discardableResult public func xdel(_ key: some KeyspaceBytes, ids: [some KeyspaceBytes]) async throws -> Int {
     try await run(.xdel(key, ids: ids))
   }
-  /// Removes entries of a stream, with or without what consumer groups remember of them. `XDELEX`.
+  /// Removes entries of a stream, with or without what consumer groups remember of them. This is the command `XDELEX`.
   @discardableResult public func xdelex(
     _ key: some KeyspaceBytes, condition: XDELEX.Condition? = nil, ids: [some KeyspaceBytes]
-  )
-    async throws -> [Int]
-  { try await run(.xdelex(key, condition: condition, ids: ids)) }
-  /// Describes a stream. `XINFO STREAM`.
+  ) async throws -> [Int] { try await run(.xdelex(key, condition: condition, ids: ids)) }
+  /// Describes a stream. This is the command `XINFO STREAM`.
   public func xinfoStream(_ key: some KeyspaceBytes, fullBlock: XINFOSTREAM.FullBlock? = nil) async throws -> StreamInfo
-  {
-    try await run(.xinfoStream(key, fullBlock: fullBlock))
-  }
-  /// Counts the entries of a stream. `XLEN`.
+  { try await run(.xinfoStream(key, fullBlock: fullBlock)) }
+  /// Counts the entries of a stream. This is the command `XLEN`.
   public func xlen(_ key: some KeyspaceBytes) async throws -> Int { try await run(.xlen(key)) }
-  /// Returns the entries with ids in a range. `XRANGE`.
+  /// Returns the entries with ids in a range. This is the command `XRANGE`.
   public func xrange(_ key: some KeyspaceBytes, start: some KeyspaceBytes, end: some KeyspaceBytes, count: Int? = nil)
-    async throws
-    -> [KeyspaceContent.Entry]
+    async throws -> [KeyspaceContent.Entry]
   { try await run(.xrange(key, start: start, end: end, count: count)) }
-  /// Returns stream entries after the given ids, optionally waiting for them. `XREAD`.
+  /// Returns stream entries after the given ids, optionally waiting for them. This is the command `XREAD`.
   @_disfavoredOverload public func xread(count: Int? = nil, streams: XREAD.Streams) async throws -> [StreamEntries] {
     try await run(.xread(count: count, streams: streams))
   }
-  /// Returns the entries with ids in a range, backwards. `XREVRANGE`.
+  /// Returns the entries with ids in a range, backwards. This is the command `XREVRANGE`.
   public func xrevrange(
     _ key: some KeyspaceBytes, end: some KeyspaceBytes, start: some KeyspaceBytes, count: Int? = nil
-  ) async throws
-    -> [KeyspaceContent.Entry]
-  { try await run(.xrevrange(key, end: end, start: start, count: count)) }
-  /// Sets the last id of a stream, for replication. `XSETID`.
+  ) async throws -> [KeyspaceContent.Entry] { try await run(.xrevrange(key, end: end, start: start, count: count)) }
+  /// Sets the last id of a stream, for replication. This is the command `XSETID`.
   public func xsetid(
     _ key: some KeyspaceBytes, lastId: some KeyspaceBytes, entriesAdded: Int? = nil, maxDeletedId: Bytes? = nil
-  )
-    async throws
-  { try await run(.xsetid(key, lastId: lastId, entriesAdded: entriesAdded, maxDeletedId: maxDeletedId)) }
-  /// Removes old entries of a stream. `XTRIM`.
+  ) async throws { try await run(.xsetid(key, lastId: lastId, entriesAdded: entriesAdded, maxDeletedId: maxDeletedId)) }
+  /// Removes old entries of a stream. This is the command `XTRIM`.
   @discardableResult public func xtrim(_ key: some KeyspaceBytes, trim: XTRIM.Trim) async throws -> Int {
     try await run(.xtrim(key, trim: trim))
   }
 }
 
 extension KeyspaceLeading {
-  /// Returns stream entries after the given ids, optionally waiting for them. `XREAD`; see
+  /// Returns stream entries after the given ids, optionally waiting for them. This is the command `XREAD`. See
   /// <doc:Messages#Wait-for-elements>.
   @_disfavoredOverload public func xread(count: Int? = nil, milliseconds: Int, streams: XREAD.Streams) async throws
     -> [StreamEntries]
   {
     try await executeWaiting(
       .init("XREAD").part(count, after: "COUNT").value(milliseconds, after: "BLOCK").part(streams, after: "STREAMS")
-    )
-    .asStreams()
+    ).asStreams()
   }
 }
 
 extension KeyspaceCommand {
-  /// Appends an entry to a stream. `XADD`.
+  /// Appends an entry to a stream. This is the command `XADD`.
   @_disfavoredOverload public static func xadd(
     _ key: some KeyspaceBytes, nomkstream: Bool = false, trim: XADD.Trim? = nil, idSelector: XADD.IdSelector,
     data: [XADD.Data]
@@ -387,53 +385,47 @@ extension KeyspaceCommand {
       try $0.asOptionalBytes()
     }
   }
-  /// Sets how long a stream remembers the messages of a producer, and how many. `XCFGSET`.
+  /// Sets how long a stream remembers the messages of a producer, and how many. This is the command `XCFGSET`.
   @_disfavoredOverload public static func xcfgset(
     _ key: some KeyspaceBytes, idmpDuration: Int? = nil, idmpMaxsize: Int? = nil
-  ) -> Self
-  where Value == Void {
+  ) -> Self where Value == Void {
     Self(
       .init("XCFGSET").value(key).part(idmpDuration, after: "IDMP-DURATION").part(idmpMaxsize, after: "IDMP-MAXSIZE")
     ) { _ in }
   }
-  /// Removes entries of a stream. `XDEL`.
+  /// Removes entries of a stream. This is the command `XDEL`.
   @_disfavoredOverload public static func xdel(_ key: some KeyspaceBytes, ids: [some KeyspaceBytes]) -> Self
-  where Value == Int {
-    Self(.init("XDEL").value(key).values(ids)) { try $0.asInteger() }
-  }
-  /// Removes entries of a stream, with or without what consumer groups remember of them. `XDELEX`.
+  where Value == Int { Self(.init("XDEL").value(key).values(ids)) { try $0.asInteger() } }
+  /// Removes entries of a stream, with or without what consumer groups remember of them. This is the command `XDELEX`.
   @_disfavoredOverload public static func xdelex(
     _ key: some KeyspaceBytes, condition: XDELEX.Condition? = nil, ids: [some KeyspaceBytes]
-  )
-    -> Self where Value == [Int]
-  {
+  ) -> Self where Value == [Int] {
     Self(.init("XDELEX").value(key).part(condition).value(ids.count, after: "IDS").values(ids)) {
       try $0.asIntegerArray()
     }
   }
-  /// Describes a stream. `XINFO STREAM`.
+  /// Describes a stream. This is the command `XINFO STREAM`.
   @_disfavoredOverload public static func xinfoStream(
     _ key: some KeyspaceBytes, fullBlock: XINFOSTREAM.FullBlock? = nil
-  ) -> Self
-  where Value == StreamInfo {
+  ) -> Self where Value == StreamInfo {
     Self(.init("XINFO").word("STREAM").value(key).part(fullBlock)) { try $0.asStreamInfo(isFull: fullBlock != nil) }
   }
-  /// Counts the entries of a stream. `XLEN`.
+  /// Counts the entries of a stream. This is the command `XLEN`.
   @_disfavoredOverload public static func xlen(_ key: some KeyspaceBytes) -> Self where Value == Int {
     Self(.init("XLEN").value(key)) { try $0.asInteger() }
   }
-  /// Returns the entries with ids in a range. `XRANGE`.
+  /// Returns the entries with ids in a range. This is the command `XRANGE`.
   @_disfavoredOverload public static func xrange(
     _ key: some KeyspaceBytes, start: some KeyspaceBytes, end: some KeyspaceBytes, count: Int? = nil
   ) -> Self where Value == [KeyspaceContent.Entry] {
     Self(.init("XRANGE").value(key).value(start).value(end).part(count, after: "COUNT")) { try $0.asStreamEntryArray() }
   }
-  /// Returns stream entries after the given ids, optionally waiting for them. `XREAD`.
+  /// Returns stream entries after the given ids, optionally waiting for them. This is the command `XREAD`.
   @_disfavoredOverload public static func xread(count: Int? = nil, streams: XREAD.Streams) -> Self
   where Value == [StreamEntries] {
     Self(.init("XREAD").part(count, after: "COUNT").part(streams, after: "STREAMS")) { try $0.asStreams() }
   }
-  /// Returns the entries with ids in a range, backwards. `XREVRANGE`.
+  /// Returns the entries with ids in a range, backwards. This is the command `XREVRANGE`.
   @_disfavoredOverload public static func xrevrange(
     _ key: some KeyspaceBytes, end: some KeyspaceBytes, start: some KeyspaceBytes, count: Int? = nil
   ) -> Self where Value == [KeyspaceContent.Entry] {
@@ -441,20 +433,16 @@ extension KeyspaceCommand {
       try $0.asStreamEntryArray()
     }
   }
-  /// Sets the last id of a stream, for replication. `XSETID`.
+  /// Sets the last id of a stream, for replication. This is the command `XSETID`.
   @_disfavoredOverload public static func xsetid(
     _ key: some KeyspaceBytes, lastId: some KeyspaceBytes, entriesAdded: Int? = nil, maxDeletedId: Bytes? = nil
   ) -> Self where Value == Void {
     Self(
       .init("XSETID").value(key).value(lastId).part(entriesAdded, after: "ENTRIESADDED").part(
         maxDeletedId, after: "MAXDELETEDID")
-    ) {
-      _ in
-    }
+    ) { _ in }
   }
-  /// Removes old entries of a stream. `XTRIM`.
+  /// Removes old entries of a stream. This is the command `XTRIM`.
   @_disfavoredOverload public static func xtrim(_ key: some KeyspaceBytes, trim: XTRIM.Trim) -> Self
-  where Value == Int {
-    Self(.init("XTRIM").value(key).part(trim)) { try $0.asInteger() }
-  }
+  where Value == Int { Self(.init("XTRIM").value(key).part(trim)) { try $0.asInteger() } }
 }

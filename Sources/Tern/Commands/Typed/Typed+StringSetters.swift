@@ -6,15 +6,15 @@
   public import Foundation
 #endif
 
-/// Options of `MSET`.
+/// The types of the options that the command `MSET` takes.
 public enum MSET {
-  /// `key value`
+  /// Arguments that `MSET` takes together: `key value`.
   public struct Data: KeyspaceRequestPart, Hashable, Sendable {
-    /// `key`
+    /// The key to write. This is `key` in the syntax of `MSET`.
     public var key: Bytes
-    /// `value`
+    /// The value to store. This is `value` in the syntax of `MSET`.
     public var value: Bytes
-    /// `key value`
+    /// Creates the arguments `key value` of `MSET`.
     public init(key: some KeyspaceBytes, value: some KeyspaceBytes) {
       self.key = Bytes(key)
       self.value = Bytes(value)
@@ -23,15 +23,15 @@ public enum MSET {
   }
 }
 
-/// Options of `MSETEX`.
+/// The types of the options that the command `MSETEX` takes.
 public enum MSETEX {
-  /// `key value`
+  /// Arguments that `MSETEX` takes together: `key value`.
   public struct Data: KeyspaceRequestPart, Hashable, Sendable {
-    /// `key`
+    /// The key to write. This is `key` in the syntax of `MSETEX`.
     public var key: Bytes
-    /// `value`
+    /// The value to store. This is `value` in the syntax of `MSETEX`.
     public var value: Bytes
-    /// `key value`
+    /// Creates the arguments `key value` of `MSETEX`.
     public init(key: some KeyspaceBytes, value: some KeyspaceBytes) {
       self.key = Bytes(key)
       self.value = Bytes(value)
@@ -39,25 +39,27 @@ public enum MSETEX {
     package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(key).value(value) }
   }
 
-  /// One of `NX | XX`.
+  /// A choice between these options of `MSETEX`: `NX | XX`.
   public enum Condition: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `NX`
+    /// Writes only if none of the keys exists. This is `NX` in the syntax of `MSETEX`.
     case nx = "NX"
-    /// `XX`
+    /// Writes only if all of the keys exist. This is `XX` in the syntax of `MSETEX`.
     case xx = "XX"
   }
 
-  /// One of `EX seconds | PX milliseconds | EXAT unix-time-seconds | PXAT unix-time-milliseconds | KEEPTTL`.
+  /// A choice between these options of `MSETEX`: `EX seconds | PX milliseconds | EXAT unix-time-seconds | PXAT
+  /// unix-time-milliseconds | KEEPTTL`.
   public enum Expiration: KeyspaceRequestPart, Hashable, Sendable {
-    /// `EX seconds`
+    /// Sets an expiry this many seconds from now. This is `EX seconds` in the syntax of `MSETEX`.
     case seconds(Int)
-    /// `PX milliseconds`
+    /// Sets an expiry this many milliseconds from now. This is `PX milliseconds` in the syntax of `MSETEX`.
     case milliseconds(Int)
-    /// `EXAT unix-time-seconds`
+    /// Sets an expiry at this time, in whole seconds. This is `EXAT unix-time-seconds` in the syntax of `MSETEX`.
     case unixTimeSeconds(Date)
-    /// `PXAT unix-time-milliseconds`
+    /// Sets an expiry at this time, in whole milliseconds. This is `PXAT unix-time-milliseconds` in the syntax of
+    /// `MSETEX`.
     case unixTimeMilliseconds(Date)
-    /// `KEEPTTL`
+    /// Keeps the existing expiry. This is `KEEPTTL` in the syntax of `MSETEX`.
     case keepttl
 
     package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
@@ -72,15 +74,15 @@ public enum MSETEX {
   }
 }
 
-/// Options of `MSETNX`.
+/// The types of the options that the command `MSETNX` takes.
 public enum MSETNX {
-  /// `key value`
+  /// Arguments that `MSETNX` takes together: `key value`.
   public struct Data: KeyspaceRequestPart, Hashable, Sendable {
-    /// `key`
+    /// The key to write. This is `key` in the syntax of `MSETNX`.
     public var key: Bytes
-    /// `value`
+    /// The value to store. This is `value` in the syntax of `MSETNX`.
     public var value: Bytes
-    /// `key value`
+    /// Creates the arguments `key value` of `MSETNX`.
     public init(key: some KeyspaceBytes, value: some KeyspaceBytes) {
       self.key = Bytes(key)
       self.value = Bytes(value)
@@ -89,21 +91,24 @@ public enum MSETNX {
   }
 }
 
-/// Options of `SET`.
+/// The types of the options that the command `SET` takes.
 public enum SET {
-  /// One of `NX | XX | IFEQ comparison-value | IFNE ifne-value | IFDEQ ifdeq-digest | IFDNE ifdne-digest`.
+  /// A choice between these options of `SET`: `NX | XX | IFEQ comparison-value | IFNE ifne-value | IFDEQ ifdeq-digest |
+  /// IFDNE ifdne-digest`.
   public enum Condition: KeyspaceRequestPart, Hashable, Sendable {
-    /// `NX`
+    /// Writes only if the key does not exist. This is `NX` in the syntax of `SET`.
     case nx
-    /// `XX`
+    /// Writes only if the key exists. This is `XX` in the syntax of `SET`.
     case xx
-    /// `IFEQ comparison-value`
+    /// Acts only if the key's current value equals this value. This is `IFEQ comparison-value` in the syntax of `SET`.
     case comparisonValue(Bytes)
-    /// `IFNE ifne-value`
+    /// Acts only if the key's current value differs from this value. This is `IFNE ifne-value` in the syntax of `SET`.
     case ifneValue(Bytes)
-    /// `IFDEQ ifdeq-digest`
+    /// Acts only if the `DIGEST` of the key's current value equals this digest. This is `IFDEQ ifdeq-digest` in the
+    /// syntax of `SET`.
     case ifdeqDigest(Bytes)
-    /// `IFDNE ifdne-digest`
+    /// Acts only if the `DIGEST` of the key's current value differs from this digest. This is `IFDNE ifdne-digest` in
+    /// the syntax of `SET`.
     case ifdneDigest(Bytes)
 
     package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
@@ -118,17 +123,19 @@ public enum SET {
     }
   }
 
-  /// One of `EX seconds | PX milliseconds | EXAT unix-time-seconds | PXAT unix-time-milliseconds | KEEPTTL`.
+  /// A choice between these options of `SET`: `EX seconds | PX milliseconds | EXAT unix-time-seconds | PXAT
+  /// unix-time-milliseconds | KEEPTTL`.
   public enum Expiration: KeyspaceRequestPart, Hashable, Sendable {
-    /// `EX seconds`
+    /// Sets an expiry this many seconds from now. This is `EX seconds` in the syntax of `SET`.
     case seconds(Int)
-    /// `PX milliseconds`
+    /// Sets an expiry this many milliseconds from now. This is `PX milliseconds` in the syntax of `SET`.
     case milliseconds(Int)
-    /// `EXAT unix-time-seconds`
+    /// Sets an expiry at this time, in whole seconds. This is `EXAT unix-time-seconds` in the syntax of `SET`.
     case unixTimeSeconds(Date)
-    /// `PXAT unix-time-milliseconds`
+    /// Sets an expiry at this time, in whole milliseconds. This is `PXAT unix-time-milliseconds` in the syntax of
+    /// `SET`.
     case unixTimeMilliseconds(Date)
-    /// `KEEPTTL`
+    /// Keeps the existing expiry. This is `KEEPTTL` in the syntax of `SET`.
     case keepttl
 
     package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
@@ -146,48 +153,46 @@ public enum SET {
 extension KeyspaceWriting where Self: ~Copyable {
   /// Sets a key and returns what it held.
   ///
-  /// `GETSET`, since Redis 1.0.0. Complexity: O(1).
-  /// Deprecated since 6.2.0: `SET` with `GET`.
+  /// This is the command `GETSET`, available since Redis 1.0.0. Complexity: O(1).
+  /// Deprecated since 6.2.0, and replaced by `SET` with `GET`.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func getset(_ key: some KeyspaceBytes, value: some KeyspaceBytes) throws(TernError)
     -> Bytes?
-  {
-    try run(.getset(key, value: value))
-  }
+  { try run(.getset(key, value: value)) }
 
   /// Sets several keys at once.
   ///
-  /// `MSET`, since Redis 1.0.1. Complexity: O(N) in the number of keys.
-  /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
+  /// This is the command `MSET`, available since Redis 1.0.1. Complexity: O(N) in the number of keys.
+  /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
   @_disfavoredOverload public func mset(data: [MSET.Data]) throws(TernError) { try run(.mset(data: data)) }
 
   /// Sets several keys at once, with an expiry for all of them, and if all or none of them exist.
   ///
-  /// `MSETEX`, since Redis 8.4.0. Complexity: O(N) in the number of keys.
-  /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
+  /// This is the command `MSETEX`, available since Redis 8.4.0. Complexity: O(N) in the number of keys.
+  /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
   @_disfavoredOverload @discardableResult public func msetex(
     data: [MSETEX.Data], condition: MSETEX.Condition? = nil, expiration: MSETEX.Expiration? = nil
   ) throws(TernError) -> Int { try run(.msetex(data: data, condition: condition, expiration: expiration)) }
 
   /// Sets several keys at once, if none of them exists.
   ///
-  /// `MSETNX`, since Redis 1.0.1. Complexity: O(N) in the number of keys.
-  /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
+  /// This is the command `MSETNX`, available since Redis 1.0.1. Complexity: O(N) in the number of keys.
+  /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
   @_disfavoredOverload @discardableResult public func msetnx(data: [MSETNX.Data]) throws(TernError) -> Int {
     try run(.msetnx(data: data))
   }
 
   /// Sets a key to a string that expires after some milliseconds.
   ///
-  /// `PSETEX`, since Redis 2.6.0. Complexity: O(1).
-  /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
+  /// This is the command `PSETEX`, available since Redis 2.6.0. Complexity: O(1).
+  /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
   public func psetex(_ key: some KeyspaceBytes, milliseconds: Int, value: some KeyspaceBytes) throws(TernError) {
     try run(.psetex(key, milliseconds: milliseconds, value: value))
   }
 
   /// Sets a key to a string, whatever it held.
   ///
-  /// `SET`, since Redis 1.0.0. Complexity: O(1).
+  /// This is the command `SET`, available since Redis 1.0.0. Complexity: O(1).
   /// - Throws: ``TernError/Code/wrongType`` with `get`, if the key holds another kind of value; see
   ///   <doc:TypedCommands#Errors>.
   @discardableResult public func set(
@@ -199,99 +204,95 @@ extension KeyspaceWriting where Self: ~Copyable {
 
   /// Sets a key to a string that expires after some seconds.
   ///
-  /// `SETEX`, since Redis 2.0.0. Complexity: O(1).
-  /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
+  /// This is the command `SETEX`, available since Redis 2.0.0. Complexity: O(1).
+  /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
   public func setex(_ key: some KeyspaceBytes, seconds: Int, value: some KeyspaceBytes) throws(TernError) {
     try run(.setex(key, seconds: seconds, value: value))
   }
 
   /// Sets a key to a string, if it does not exist.
   ///
-  /// `SETNX`, since Redis 1.0.0. Complexity: O(1).
-  /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
+  /// This is the command `SETNX`, available since Redis 1.0.0. Complexity: O(1).
+  /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
   @discardableResult public func setnx(_ key: some KeyspaceBytes, value: some KeyspaceBytes) throws(TernError) -> Int {
     try run(.setnx(key, value: value))
   }
 
   /// Overwrites a part of the string at a key, padding it with zero bytes.
   ///
-  /// `SETRANGE`, since Redis 2.2.0. Complexity: O(M) in the bytes of the value, amortized.
+  /// This is the command `SETRANGE`, available since Redis 2.2.0. Complexity: O(M) in the bytes of the value,
+  /// amortized.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func setrange(_ key: some KeyspaceBytes, offset: Int, value: some KeyspaceBytes)
     throws(TernError) -> Int
-  {
-    try run(.setrange(key, offset: offset, value: value))
-  }
+  { try run(.setrange(key, offset: offset, value: value)) }
 }
 
 extension Leader {
-  /// Sets a key and returns what it held. `GETSET`.
+  /// Sets a key and returns what it held. This is the command `GETSET`.
   @discardableResult public func getset(_ key: some KeyspaceBytes, value: some KeyspaceBytes) async throws -> Bytes? {
     try await run(.getset(key, value: value))
   }
-  /// Sets several keys at once. `MSET`.
+  /// Sets several keys at once. This is the command `MSET`.
   @_disfavoredOverload public func mset(data: [MSET.Data]) async throws { try await run(.mset(data: data)) }
-  /// Sets several keys at once, with an expiry for all of them, and if all or none of them exist. `MSETEX`.
+  /// Sets several keys at once, with an expiry for all of them, and if all or none of them exist. This is the command
+  /// `MSETEX`.
   @_disfavoredOverload @discardableResult public func msetex(
     data: [MSETEX.Data], condition: MSETEX.Condition? = nil, expiration: MSETEX.Expiration? = nil
   ) async throws -> Int { try await run(.msetex(data: data, condition: condition, expiration: expiration)) }
-  /// Sets several keys at once, if none of them exists. `MSETNX`.
+  /// Sets several keys at once, if none of them exists. This is the command `MSETNX`.
   @_disfavoredOverload @discardableResult public func msetnx(data: [MSETNX.Data]) async throws -> Int {
     try await run(.msetnx(data: data))
   }
-  /// Sets a key to a string that expires after some milliseconds. `PSETEX`.
+  /// Sets a key to a string that expires after some milliseconds. This is the command `PSETEX`.
   public func psetex(_ key: some KeyspaceBytes, milliseconds: Int, value: some KeyspaceBytes) async throws {
     try await run(.psetex(key, milliseconds: milliseconds, value: value))
   }
-  /// Sets a key to a string, whatever it held. `SET`.
+  /// Sets a key to a string, whatever it held. This is the command `SET`.
   @discardableResult public func set(
     _ key: some KeyspaceBytes, value: some KeyspaceBytes, condition: SET.Condition? = nil, get: Bool = false,
     expiration: SET.Expiration? = nil
   ) async throws -> Bytes? {
     try await run(.set(key, value: value, condition: condition, get: get, expiration: expiration))
   }
-  /// Sets a key to a string that expires after some seconds. `SETEX`.
+  /// Sets a key to a string that expires after some seconds. This is the command `SETEX`.
   public func setex(_ key: some KeyspaceBytes, seconds: Int, value: some KeyspaceBytes) async throws {
     try await run(.setex(key, seconds: seconds, value: value))
   }
-  /// Sets a key to a string, if it does not exist. `SETNX`.
+  /// Sets a key to a string, if it does not exist. This is the command `SETNX`.
   @discardableResult public func setnx(_ key: some KeyspaceBytes, value: some KeyspaceBytes) async throws -> Int {
     try await run(.setnx(key, value: value))
   }
-  /// Overwrites a part of the string at a key, padding it with zero bytes. `SETRANGE`.
+  /// Overwrites a part of the string at a key, padding it with zero bytes. This is the command `SETRANGE`.
   @discardableResult public func setrange(_ key: some KeyspaceBytes, offset: Int, value: some KeyspaceBytes)
     async throws -> Int
-  {
-    try await run(.setrange(key, offset: offset, value: value))
-  }
+  { try await run(.setrange(key, offset: offset, value: value)) }
 }
 
 extension KeyspaceCommand {
-  /// Sets a key and returns what it held. `GETSET`.
+  /// Sets a key and returns what it held. This is the command `GETSET`.
   @_disfavoredOverload public static func getset(_ key: some KeyspaceBytes, value: some KeyspaceBytes) -> Self
-  where Value == Bytes? {
-    Self(.init("GETSET").value(key).value(value)) { try $0.asOptionalBytes() }
-  }
-  /// Sets several keys at once. `MSET`.
+  where Value == Bytes? { Self(.init("GETSET").value(key).value(value)) { try $0.asOptionalBytes() } }
+  /// Sets several keys at once. This is the command `MSET`.
   @_disfavoredOverload public static func mset(data: [MSET.Data]) -> Self where Value == Void {
     Self(.init("MSET").parts(data)) { _ in }
   }
-  /// Sets several keys at once, with an expiry for all of them, and if all or none of them exist. `MSETEX`.
+  /// Sets several keys at once, with an expiry for all of them, and if all or none of them exist. This is the command
+  /// `MSETEX`.
   @_disfavoredOverload public static func msetex(
     data: [MSETEX.Data], condition: MSETEX.Condition? = nil, expiration: MSETEX.Expiration? = nil
   ) -> Self where Value == Int {
     Self(.init("MSETEX").value(data.count).parts(data).part(condition).part(expiration)) { try $0.asInteger() }
   }
-  /// Sets several keys at once, if none of them exists. `MSETNX`.
+  /// Sets several keys at once, if none of them exists. This is the command `MSETNX`.
   @_disfavoredOverload public static func msetnx(data: [MSETNX.Data]) -> Self where Value == Int {
     Self(.init("MSETNX").parts(data)) { try $0.asInteger() }
   }
-  /// Sets a key to a string that expires after some milliseconds. `PSETEX`.
+  /// Sets a key to a string that expires after some milliseconds. This is the command `PSETEX`.
   @_disfavoredOverload public static func psetex(
     _ key: some KeyspaceBytes, milliseconds: Int, value: some KeyspaceBytes
-  ) -> Self
-  where Value == Void { Self(.init("PSETEX").value(key).value(milliseconds).value(value)) { _ in } }
-  /// Sets a key to a string, whatever it held. `SET`.
+  ) -> Self where Value == Void { Self(.init("PSETEX").value(key).value(milliseconds).value(value)) { _ in } }
+  /// Sets a key to a string, whatever it held. This is the command `SET`.
   @_disfavoredOverload public static func set(
     _ key: some KeyspaceBytes, value: some KeyspaceBytes, condition: SET.Condition? = nil, get: Bool = false,
     expiration: SET.Expiration? = nil
@@ -300,17 +301,15 @@ extension KeyspaceCommand {
       try $0.asOptionalBytes()
     }
   }
-  /// Sets a key to a string that expires after some seconds. `SETEX`.
+  /// Sets a key to a string that expires after some seconds. This is the command `SETEX`.
   @_disfavoredOverload public static func setex(_ key: some KeyspaceBytes, seconds: Int, value: some KeyspaceBytes)
-    -> Self
-  where Value == Void { Self(.init("SETEX").value(key).value(seconds).value(value)) { _ in } }
-  /// Sets a key to a string, if it does not exist. `SETNX`.
+    -> Self where Value == Void
+  { Self(.init("SETEX").value(key).value(seconds).value(value)) { _ in } }
+  /// Sets a key to a string, if it does not exist. This is the command `SETNX`.
   @_disfavoredOverload public static func setnx(_ key: some KeyspaceBytes, value: some KeyspaceBytes) -> Self
-  where Value == Int {
-    Self(.init("SETNX").value(key).value(value)) { try $0.asInteger() }
-  }
-  /// Overwrites a part of the string at a key, padding it with zero bytes. `SETRANGE`.
+  where Value == Int { Self(.init("SETNX").value(key).value(value)) { try $0.asInteger() } }
+  /// Overwrites a part of the string at a key, padding it with zero bytes. This is the command `SETRANGE`.
   @_disfavoredOverload public static func setrange(_ key: some KeyspaceBytes, offset: Int, value: some KeyspaceBytes)
-    -> Self
-  where Value == Int { Self(.init("SETRANGE").value(key).value(offset).value(value)) { try $0.asInteger() } }
+    -> Self where Value == Int
+  { Self(.init("SETRANGE").value(key).value(offset).value(value)) { try $0.asInteger() } }
 }

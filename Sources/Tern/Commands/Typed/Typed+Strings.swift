@@ -6,17 +6,22 @@
   public import Foundation
 #endif
 
-/// Options of `DELEX`.
+/// The types of the options that the command `DELEX` takes.
 public enum DELEX {
-  /// One of `IFEQ comparison-value | IFNE ifne-value | IFDEQ ifdeq-digest | IFDNE ifdne-digest`.
+  /// A choice between these options of `DELEX`: `IFEQ comparison-value | IFNE ifne-value | IFDEQ ifdeq-digest | IFDNE
+  /// ifdne-digest`.
   public enum Condition: KeyspaceRequestPart, Hashable, Sendable {
-    /// `IFEQ comparison-value`
+    /// Acts only if the key's current value equals this value. This is `IFEQ comparison-value` in the syntax of
+    /// `DELEX`.
     case comparisonValue(Bytes)
-    /// `IFNE ifne-value`
+    /// Acts only if the key's current value differs from this value. This is `IFNE ifne-value` in the syntax of
+    /// `DELEX`.
     case ifneValue(Bytes)
-    /// `IFDEQ ifdeq-digest`
+    /// Acts only if the `DIGEST` of the key's current value equals this digest. This is `IFDEQ ifdeq-digest` in the
+    /// syntax of `DELEX`.
     case ifdeqDigest(Bytes)
-    /// `IFDNE ifdne-digest`
+    /// Acts only if the `DIGEST` of the key's current value differs from this digest. This is `IFDNE ifdne-digest` in
+    /// the syntax of `DELEX`.
     case ifdneDigest(Bytes)
 
     package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
@@ -30,19 +35,21 @@ public enum DELEX {
   }
 }
 
-/// Options of `GETEX`.
+/// The types of the options that the command `GETEX` takes.
 public enum GETEX {
-  /// One of `EX seconds | PX milliseconds | EXAT unix-time-seconds | PXAT unix-time-milliseconds | PERSIST`.
+  /// A choice between these options of `GETEX`: `EX seconds | PX milliseconds | EXAT unix-time-seconds | PXAT
+  /// unix-time-milliseconds | PERSIST`.
   public enum Expiration: KeyspaceRequestPart, Hashable, Sendable {
-    /// `EX seconds`
+    /// Sets an expiry this many seconds from now. This is `EX seconds` in the syntax of `GETEX`.
     case seconds(Int)
-    /// `PX milliseconds`
+    /// Sets an expiry this many milliseconds from now. This is `PX milliseconds` in the syntax of `GETEX`.
     case milliseconds(Int)
-    /// `EXAT unix-time-seconds`
+    /// Sets an expiry at this time, in whole seconds. This is `EXAT unix-time-seconds` in the syntax of `GETEX`.
     case unixTimeSeconds(Date)
-    /// `PXAT unix-time-milliseconds`
+    /// Sets an expiry at this time, in whole milliseconds. This is `PXAT unix-time-milliseconds` in the syntax of
+    /// `GETEX`.
     case unixTimeMilliseconds(Date)
-    /// `PERSIST`
+    /// Removes the existing expiry. This is `PERSIST` in the syntax of `GETEX`.
     case persist
 
     package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
@@ -57,21 +64,21 @@ public enum GETEX {
   }
 }
 
-/// Options of `INCREX`.
+/// The types of the options that the command `INCREX` takes.
 public enum INCREX {
-  /// One of `NX | XX`.
+  /// A choice between these options of `INCREX`: `NX | XX`.
   public enum Condition: String, KeyspaceRequestWord, Hashable, Sendable {
-    /// `NX`
+    /// Writes only if the key does not exist. This is `NX` in the syntax of `INCREX`.
     case nx = "NX"
-    /// `XX`
+    /// Writes only if the key exists. This is `XX` in the syntax of `INCREX`.
     case xx = "XX"
   }
 
-  /// One of `BYFLOAT float | BYINT integer`.
+  /// A choice between these options of `INCREX`: `BYFLOAT float | BYINT integer`.
   public enum Increment: KeyspaceRequestPart, Hashable, Sendable {
-    /// `BYFLOAT float`
+    /// Adds this floating-point number. This is `BYFLOAT float` in the syntax of `INCREX`.
     case float(Double)
-    /// `BYINT integer`
+    /// Adds this integer. This is `BYINT integer` in the syntax of `INCREX`.
     case integer(Int)
 
     package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
@@ -82,17 +89,19 @@ public enum INCREX {
     }
   }
 
-  /// One of `EX seconds | PX milliseconds | EXAT unix-time-seconds | PXAT unix-time-milliseconds | PERSIST`.
+  /// A choice between these options of `INCREX`: `EX seconds | PX milliseconds | EXAT unix-time-seconds | PXAT
+  /// unix-time-milliseconds | PERSIST`.
   public enum Expiration: KeyspaceRequestPart, Hashable, Sendable {
-    /// `EX seconds`
+    /// Sets an expiry this many seconds from now. This is `EX seconds` in the syntax of `INCREX`.
     case seconds(Int)
-    /// `PX milliseconds`
+    /// Sets an expiry this many milliseconds from now. This is `PX milliseconds` in the syntax of `INCREX`.
     case milliseconds(Int)
-    /// `EXAT unix-time-seconds`
+    /// Sets an expiry at this time, in whole seconds. This is `EXAT unix-time-seconds` in the syntax of `INCREX`.
     case unixTimeSeconds(Date)
-    /// `PXAT unix-time-milliseconds`
+    /// Sets an expiry at this time, in whole milliseconds. This is `PXAT unix-time-milliseconds` in the syntax of
+    /// `INCREX`.
     case unixTimeMilliseconds(Date)
-    /// `PERSIST`
+    /// Removes the existing expiry. This is `PERSIST` in the syntax of `INCREX`.
     case persist
 
     package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
@@ -110,19 +119,19 @@ public enum INCREX {
 extension KeyspaceReading where Self: ~Copyable {
   /// Returns a hash of the string at a key, for `IFDEQ` and `IFDNE`.
   ///
-  /// `DIGEST`, since Redis 8.4.0. Complexity: O(N) in the string's bytes.
+  /// This is the command `DIGEST`, available since Redis 8.4.0. Complexity: O(N) in the string's bytes.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func digest(_ key: some KeyspaceBytes) throws(TernError) -> Bytes? { try run(.digest(key)) }
 
   /// Returns the string at a key.
   ///
-  /// `GET`, since Redis 1.0.0. Complexity: O(1).
+  /// This is the command `GET`, available since Redis 1.0.0. Complexity: O(1).
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func get(_ key: some KeyspaceBytes) throws(TernError) -> Bytes? { try run(.get(key)) }
 
   /// Returns a part of the string at a key.
   ///
-  /// `GETRANGE`, since Redis 2.4.0. Complexity: O(N) in the bytes returned.
+  /// This is the command `GETRANGE`, available since Redis 2.4.0. Complexity: O(N) in the bytes returned.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func getrange(_ key: some KeyspaceBytes, start: Int, end: Int) throws(TernError) -> Bytes {
     try run(.getrange(key, start: start, end: end))
@@ -130,8 +139,8 @@ extension KeyspaceReading where Self: ~Copyable {
 
   /// Finds the longest subsequence that two strings share.
   ///
-  /// `LCS`, since Redis 7.0.0. Complexity: O(N*M) in the bytes of the two strings.
-  /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
+  /// This is the command `LCS`, available since Redis 7.0.0. Complexity: O(N*M) in the bytes of the two strings.
+  /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
   @_disfavoredOverload public func lcs(
     key1: some KeyspaceBytes, key2: some KeyspaceBytes, len: Bool = false, idx: Bool = false, minMatchLen: Int? = nil,
     withmatchlen: Bool = false
@@ -141,22 +150,22 @@ extension KeyspaceReading where Self: ~Copyable {
 
   /// Returns the strings at several keys.
   ///
-  /// `MGET`, since Redis 1.0.0. Complexity: O(N) in the number of keys.
-  /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
+  /// This is the command `MGET`, available since Redis 1.0.0. Complexity: O(N) in the number of keys.
+  /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
   @_disfavoredOverload public func mget(keys: [some KeyspaceBytes]) throws(TernError) -> [Bytes?] {
     try run(.mget(keys: keys))
   }
 
   /// Returns how many bytes the string at a key has.
   ///
-  /// `STRLEN`, since Redis 2.2.0. Complexity: O(1).
+  /// This is the command `STRLEN`, available since Redis 2.2.0. Complexity: O(1).
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func strlen(_ key: some KeyspaceBytes) throws(TernError) -> Int { try run(.strlen(key)) }
 
   /// Returns a part of the string at a key.
   ///
-  /// `SUBSTR`, since Redis 1.0.0. Complexity: O(N) in the bytes returned.
-  /// Deprecated since 2.0.0: `GETRANGE`.
+  /// This is the command `SUBSTR`, available since Redis 1.0.0. Complexity: O(N) in the bytes returned.
+  /// Deprecated since 2.0.0, and replaced by `GETRANGE`.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func substr(_ key: some KeyspaceBytes, start: Int, end: Int) throws(TernError) -> Bytes {
     try run(.substr(key, start: start, end: end))
@@ -166,7 +175,7 @@ extension KeyspaceReading where Self: ~Copyable {
 extension KeyspaceWriting where Self: ~Copyable {
   /// Appends bytes to the string at a key.
   ///
-  /// `APPEND`, since Redis 2.0.0. Complexity: O(M) in the bytes appended, amortized.
+  /// This is the command `APPEND`, available since Redis 2.0.0. Complexity: O(M) in the bytes appended, amortized.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func append(_ key: some KeyspaceBytes, value: some KeyspaceBytes) throws(TernError) -> Int {
     try run(.append(key, value: value))
@@ -174,13 +183,13 @@ extension KeyspaceWriting where Self: ~Copyable {
 
   /// Takes one from the integer at a key.
   ///
-  /// `DECR`, since Redis 1.0.0. Complexity: O(1).
+  /// This is the command `DECR`, available since Redis 1.0.0. Complexity: O(1).
   /// - Throws: ``TernError/Code/wrongType``, ``TernError/Code/notAnInteger``; see <doc:TypedCommands#Errors>.
   @discardableResult public func decr(_ key: some KeyspaceBytes) throws(TernError) -> Int { try run(.decr(key)) }
 
   /// Takes from the integer at a key.
   ///
-  /// `DECRBY`, since Redis 1.0.0. Complexity: O(1).
+  /// This is the command `DECRBY`, available since Redis 1.0.0. Complexity: O(1).
   /// - Throws: ``TernError/Code/wrongType``, ``TernError/Code/notAnInteger``; see <doc:TypedCommands#Errors>.
   @discardableResult public func decrby(_ key: some KeyspaceBytes, decrement: Int) throws(TernError) -> Int {
     try run(.decrby(key, decrement: decrement))
@@ -188,48 +197,43 @@ extension KeyspaceWriting where Self: ~Copyable {
 
   /// Removes a key, if its string or the digest of it is as required.
   ///
-  /// `DELEX`, since Redis 8.4.0. Complexity: O(1); O(N) in the string's bytes with `IFDEQ` and `IFDNE`.
+  /// This is the command `DELEX`, available since Redis 8.4.0. Complexity: O(1); O(N) in the string's bytes with
+  /// `IFDEQ` and `IFDNE`.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func delex(_ key: some KeyspaceBytes, condition: DELEX.Condition? = nil) throws(TernError)
     -> Int
-  {
-    try run(.delex(key, condition: condition))
-  }
+  { try run(.delex(key, condition: condition)) }
 
   /// Removes a key if it holds the string that is given.
   ///
-  /// `DELIFEQ`, since Valkey 9.0.0. Complexity: O(1).
+  /// This is the command `DELIFEQ`, available since Valkey 9.0.0. Complexity: O(1).
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func delifeq(_ key: some KeyspaceBytes, value: some KeyspaceBytes) throws(TernError) -> Int
-  {
-    try run(.delifeq(key, value: value))
-  }
+  { try run(.delifeq(key, value: value)) }
 
   /// Returns the string at a key and removes the key.
   ///
-  /// `GETDEL`, since Redis 6.2.0. Complexity: O(1).
+  /// This is the command `GETDEL`, available since Redis 6.2.0. Complexity: O(1).
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func getdel(_ key: some KeyspaceBytes) throws(TernError) -> Bytes? { try run(.getdel(key)) }
 
   /// Returns the string at a key, and changes or removes its expiry.
   ///
-  /// `GETEX`, since Redis 6.2.0. Complexity: O(1).
+  /// This is the command `GETEX`, available since Redis 6.2.0. Complexity: O(1).
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func getex(_ key: some KeyspaceBytes, expiration: GETEX.Expiration? = nil) throws(TernError)
     -> Bytes?
-  {
-    try run(.getex(key, expiration: expiration))
-  }
+  { try run(.getex(key, expiration: expiration)) }
 
   /// Adds one to the integer at a key.
   ///
-  /// `INCR`, since Redis 1.0.0. Complexity: O(1).
+  /// This is the command `INCR`, available since Redis 1.0.0. Complexity: O(1).
   /// - Throws: ``TernError/Code/wrongType``, ``TernError/Code/notAnInteger``; see <doc:TypedCommands#Errors>.
   @discardableResult public func incr(_ key: some KeyspaceBytes) throws(TernError) -> Int { try run(.incr(key)) }
 
   /// Adds to the integer at a key.
   ///
-  /// `INCRBY`, since Redis 1.0.0. Complexity: O(1).
+  /// This is the command `INCRBY`, available since Redis 1.0.0. Complexity: O(1).
   /// - Throws: ``TernError/Code/wrongType``, ``TernError/Code/notAnInteger``; see <doc:TypedCommands#Errors>.
   @discardableResult public func incrby(_ key: some KeyspaceBytes, increment: Int) throws(TernError) -> Int {
     try run(.incrby(key, increment: increment))
@@ -237,7 +241,7 @@ extension KeyspaceWriting where Self: ~Copyable {
 
   /// Adds to the floating-point number at a key.
   ///
-  /// `INCRBYFLOAT`, since Redis 2.6.0. Complexity: O(1).
+  /// This is the command `INCRBYFLOAT`, available since Redis 2.6.0. Complexity: O(1).
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func incrbyfloat(_ key: some KeyspaceBytes, increment: Double) throws(TernError) -> Bytes {
     try run(.incrbyfloat(key, increment: increment))
@@ -245,82 +249,76 @@ extension KeyspaceWriting where Self: ~Copyable {
 
   /// Adds to the number at a key, within bounds, and changes or removes the key's expiry.
   ///
-  /// `INCREX`, since Redis 8.8.0. Complexity: O(1).
+  /// This is the command `INCREX`, available since Redis 8.8.0. Complexity: O(1).
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func increx(
     _ key: some KeyspaceBytes, condition: INCREX.Condition? = nil, increment: INCREX.Increment? = nil,
-    lowerbound: Bytes? = nil,
-    upperbound: Bytes? = nil, saturate: Bool = false, expiration: INCREX.Expiration? = nil, enx: Bool = false
+    lowerbound: Bytes? = nil, upperbound: Bytes? = nil, saturate: Bool = false, expiration: INCREX.Expiration? = nil,
+    enx: Bool = false
   ) throws(TernError) -> BoundedIncrement {
     try run(
       .increx(
         key, condition: condition, increment: increment, lowerbound: lowerbound, upperbound: upperbound,
-        saturate: saturate,
-        expiration: expiration, enx: enx))
+        saturate: saturate, expiration: expiration, enx: enx))
   }
 }
 
 extension Leader {
-  /// Appends bytes to the string at a key. `APPEND`.
+  /// Appends bytes to the string at a key. This is the command `APPEND`.
   @discardableResult public func append(_ key: some KeyspaceBytes, value: some KeyspaceBytes) async throws -> Int {
     try await run(.append(key, value: value))
   }
-  /// Takes one from the integer at a key. `DECR`.
+  /// Takes one from the integer at a key. This is the command `DECR`.
   @discardableResult public func decr(_ key: some KeyspaceBytes) async throws -> Int { try await run(.decr(key)) }
-  /// Takes from the integer at a key. `DECRBY`.
+  /// Takes from the integer at a key. This is the command `DECRBY`.
   @discardableResult public func decrby(_ key: some KeyspaceBytes, decrement: Int) async throws -> Int {
     try await run(.decrby(key, decrement: decrement))
   }
-  /// Removes a key, if its string or the digest of it is as required. `DELEX`.
+  /// Removes a key, if its string or the digest of it is as required. This is the command `DELEX`.
   @discardableResult public func delex(_ key: some KeyspaceBytes, condition: DELEX.Condition? = nil) async throws -> Int
-  {
-    try await run(.delex(key, condition: condition))
-  }
-  /// Removes a key if it holds the string that is given. `DELIFEQ`.
+  { try await run(.delex(key, condition: condition)) }
+  /// Removes a key if it holds the string that is given. This is the command `DELIFEQ`.
   @discardableResult public func delifeq(_ key: some KeyspaceBytes, value: some KeyspaceBytes) async throws -> Int {
     try await run(.delifeq(key, value: value))
   }
-  /// Returns a hash of the string at a key, for `IFDEQ` and `IFDNE`. `DIGEST`.
+  /// Returns a hash of the string at a key, for `IFDEQ` and `IFDNE`. This is the command `DIGEST`.
   public func digest(_ key: some KeyspaceBytes) async throws -> Bytes? { try await run(.digest(key)) }
-  /// Returns the string at a key. `GET`.
+  /// Returns the string at a key. This is the command `GET`.
   public func get(_ key: some KeyspaceBytes) async throws -> Bytes? { try await run(.get(key)) }
-  /// Returns the string at a key and removes the key. `GETDEL`.
+  /// Returns the string at a key and removes the key. This is the command `GETDEL`.
   @discardableResult public func getdel(_ key: some KeyspaceBytes) async throws -> Bytes? {
     try await run(.getdel(key))
   }
-  /// Returns the string at a key, and changes or removes its expiry. `GETEX`.
+  /// Returns the string at a key, and changes or removes its expiry. This is the command `GETEX`.
   @discardableResult public func getex(_ key: some KeyspaceBytes, expiration: GETEX.Expiration? = nil) async throws
     -> Bytes?
-  {
-    try await run(.getex(key, expiration: expiration))
-  }
-  /// Returns a part of the string at a key. `GETRANGE`.
+  { try await run(.getex(key, expiration: expiration)) }
+  /// Returns a part of the string at a key. This is the command `GETRANGE`.
   public func getrange(_ key: some KeyspaceBytes, start: Int, end: Int) async throws -> Bytes {
     try await run(.getrange(key, start: start, end: end))
   }
-  /// Adds one to the integer at a key. `INCR`.
+  /// Adds one to the integer at a key. This is the command `INCR`.
   @discardableResult public func incr(_ key: some KeyspaceBytes) async throws -> Int { try await run(.incr(key)) }
-  /// Adds to the integer at a key. `INCRBY`.
+  /// Adds to the integer at a key. This is the command `INCRBY`.
   @discardableResult public func incrby(_ key: some KeyspaceBytes, increment: Int) async throws -> Int {
     try await run(.incrby(key, increment: increment))
   }
-  /// Adds to the floating-point number at a key. `INCRBYFLOAT`.
+  /// Adds to the floating-point number at a key. This is the command `INCRBYFLOAT`.
   @discardableResult public func incrbyfloat(_ key: some KeyspaceBytes, increment: Double) async throws -> Bytes {
     try await run(.incrbyfloat(key, increment: increment))
   }
-  /// Adds to the number at a key, within bounds, and changes or removes the key's expiry. `INCREX`.
+  /// Adds to the number at a key, within bounds, and changes or removes the key's expiry. This is the command `INCREX`.
   @discardableResult public func increx(
     _ key: some KeyspaceBytes, condition: INCREX.Condition? = nil, increment: INCREX.Increment? = nil,
-    lowerbound: Bytes? = nil,
-    upperbound: Bytes? = nil, saturate: Bool = false, expiration: INCREX.Expiration? = nil, enx: Bool = false
+    lowerbound: Bytes? = nil, upperbound: Bytes? = nil, saturate: Bool = false, expiration: INCREX.Expiration? = nil,
+    enx: Bool = false
   ) async throws -> BoundedIncrement {
     try await run(
       .increx(
         key, condition: condition, increment: increment, lowerbound: lowerbound, upperbound: upperbound,
-        saturate: saturate,
-        expiration: expiration, enx: enx))
+        saturate: saturate, expiration: expiration, enx: enx))
   }
-  /// Finds the longest subsequence that two strings share. `LCS`.
+  /// Finds the longest subsequence that two strings share. This is the command `LCS`.
   @_disfavoredOverload public func lcs(
     key1: some KeyspaceBytes, key2: some KeyspaceBytes, len: Bool = false, idx: Bool = false, minMatchLen: Int? = nil,
     withmatchlen: Bool = false
@@ -328,90 +326,78 @@ extension Leader {
     try await run(
       .lcs(key1: key1, key2: key2, len: len, idx: idx, minMatchLen: minMatchLen, withmatchlen: withmatchlen))
   }
-  /// Returns the strings at several keys. `MGET`.
+  /// Returns the strings at several keys. This is the command `MGET`.
   @_disfavoredOverload public func mget(keys: [some KeyspaceBytes]) async throws -> [Bytes?] {
     try await run(.mget(keys: keys))
   }
-  /// Returns how many bytes the string at a key has. `STRLEN`.
+  /// Returns how many bytes the string at a key has. This is the command `STRLEN`.
   public func strlen(_ key: some KeyspaceBytes) async throws -> Int { try await run(.strlen(key)) }
-  /// Returns a part of the string at a key. `SUBSTR`.
+  /// Returns a part of the string at a key. This is the command `SUBSTR`.
   public func substr(_ key: some KeyspaceBytes, start: Int, end: Int) async throws -> Bytes {
     try await run(.substr(key, start: start, end: end))
   }
 }
 
 extension KeyspaceCommand {
-  /// Appends bytes to the string at a key. `APPEND`.
+  /// Appends bytes to the string at a key. This is the command `APPEND`.
   @_disfavoredOverload public static func append(_ key: some KeyspaceBytes, value: some KeyspaceBytes) -> Self
-  where Value == Int {
-    Self(.init("APPEND").value(key).value(value)) { try $0.asInteger() }
-  }
-  /// Takes one from the integer at a key. `DECR`.
+  where Value == Int { Self(.init("APPEND").value(key).value(value)) { try $0.asInteger() } }
+  /// Takes one from the integer at a key. This is the command `DECR`.
   @_disfavoredOverload public static func decr(_ key: some KeyspaceBytes) -> Self where Value == Int {
     Self(.init("DECR").value(key)) { try $0.asInteger() }
   }
-  /// Takes from the integer at a key. `DECRBY`.
+  /// Takes from the integer at a key. This is the command `DECRBY`.
   @_disfavoredOverload public static func decrby(_ key: some KeyspaceBytes, decrement: Int) -> Self where Value == Int {
     Self(.init("DECRBY").value(key).value(decrement)) { try $0.asInteger() }
   }
-  /// Removes a key, if its string or the digest of it is as required. `DELEX`.
+  /// Removes a key, if its string or the digest of it is as required. This is the command `DELEX`.
   @_disfavoredOverload public static func delex(_ key: some KeyspaceBytes, condition: DELEX.Condition? = nil) -> Self
-  where Value == Int {
-    Self(.init("DELEX").value(key).part(condition)) { try $0.asInteger() }
-  }
-  /// Removes a key if it holds the string that is given. `DELIFEQ`.
+  where Value == Int { Self(.init("DELEX").value(key).part(condition)) { try $0.asInteger() } }
+  /// Removes a key if it holds the string that is given. This is the command `DELIFEQ`.
   @_disfavoredOverload public static func delifeq(_ key: some KeyspaceBytes, value: some KeyspaceBytes) -> Self
-  where Value == Int {
-    Self(.init("DELIFEQ").value(key).value(value)) { try $0.asInteger() }
-  }
-  /// Returns a hash of the string at a key, for `IFDEQ` and `IFDNE`. `DIGEST`.
+  where Value == Int { Self(.init("DELIFEQ").value(key).value(value)) { try $0.asInteger() } }
+  /// Returns a hash of the string at a key, for `IFDEQ` and `IFDNE`. This is the command `DIGEST`.
   @_disfavoredOverload public static func digest(_ key: some KeyspaceBytes) -> Self where Value == Bytes? {
     Self(.init("DIGEST").value(key)) { try $0.asOptionalBytes() }
   }
-  /// Returns the string at a key. `GET`.
+  /// Returns the string at a key. This is the command `GET`.
   @_disfavoredOverload public static func get(_ key: some KeyspaceBytes) -> Self where Value == Bytes? {
     Self(.init("GET").value(key)) { try $0.asOptionalBytes() }
   }
-  /// Returns the string at a key and removes the key. `GETDEL`.
+  /// Returns the string at a key and removes the key. This is the command `GETDEL`.
   @_disfavoredOverload public static func getdel(_ key: some KeyspaceBytes) -> Self where Value == Bytes? {
     Self(.init("GETDEL").value(key)) { try $0.asOptionalBytes() }
   }
-  /// Returns the string at a key, and changes or removes its expiry. `GETEX`.
+  /// Returns the string at a key, and changes or removes its expiry. This is the command `GETEX`.
   @_disfavoredOverload public static func getex(_ key: some KeyspaceBytes, expiration: GETEX.Expiration? = nil) -> Self
   where Value == Bytes? { Self(.init("GETEX").value(key).part(expiration)) { try $0.asOptionalBytes() } }
-  /// Returns a part of the string at a key. `GETRANGE`.
+  /// Returns a part of the string at a key. This is the command `GETRANGE`.
   @_disfavoredOverload public static func getrange(_ key: some KeyspaceBytes, start: Int, end: Int) -> Self
-  where Value == Bytes {
-    Self(.init("GETRANGE").value(key).value(start).value(end)) { try $0.asBytes() }
-  }
-  /// Adds one to the integer at a key. `INCR`.
+  where Value == Bytes { Self(.init("GETRANGE").value(key).value(start).value(end)) { try $0.asBytes() } }
+  /// Adds one to the integer at a key. This is the command `INCR`.
   @_disfavoredOverload public static func incr(_ key: some KeyspaceBytes) -> Self where Value == Int {
     Self(.init("INCR").value(key)) { try $0.asInteger() }
   }
-  /// Adds to the integer at a key. `INCRBY`.
+  /// Adds to the integer at a key. This is the command `INCRBY`.
   @_disfavoredOverload public static func incrby(_ key: some KeyspaceBytes, increment: Int) -> Self where Value == Int {
     Self(.init("INCRBY").value(key).value(increment)) { try $0.asInteger() }
   }
-  /// Adds to the floating-point number at a key. `INCRBYFLOAT`.
+  /// Adds to the floating-point number at a key. This is the command `INCRBYFLOAT`.
   @_disfavoredOverload public static func incrbyfloat(_ key: some KeyspaceBytes, increment: Double) -> Self
-  where Value == Bytes {
-    Self(.init("INCRBYFLOAT").value(key).value(increment)) { try $0.asBytes() }
-  }
-  /// Adds to the number at a key, within bounds, and changes or removes the key's expiry. `INCREX`.
+  where Value == Bytes { Self(.init("INCRBYFLOAT").value(key).value(increment)) { try $0.asBytes() } }
+  /// Adds to the number at a key, within bounds, and changes or removes the key's expiry. This is the command `INCREX`.
   @_disfavoredOverload public static func increx(
     _ key: some KeyspaceBytes, condition: INCREX.Condition? = nil, increment: INCREX.Increment? = nil,
-    lowerbound: Bytes? = nil,
-    upperbound: Bytes? = nil, saturate: Bool = false, expiration: INCREX.Expiration? = nil, enx: Bool = false
+    lowerbound: Bytes? = nil, upperbound: Bytes? = nil, saturate: Bool = false, expiration: INCREX.Expiration? = nil,
+    enx: Bool = false
   ) -> Self where Value == BoundedIncrement {
     Self(
       .init("INCREX").value(key).part(condition).part(increment).part(lowerbound, after: "LBOUND").part(
         upperbound, after: "UBOUND"
-      ).word(
-        "SATURATE", if: saturate
-      ).part(expiration).word("ENX", if: enx)
+      ).word("SATURATE", if: saturate).part(expiration).word("ENX", if: enx)
     ) { try $0.asBoundedIncrement() }
   }
-  /// Finds the longest subsequence that two strings share. `LCS`.
+  /// Finds the longest subsequence that two strings share. This is the command `LCS`.
   @_disfavoredOverload public static func lcs(
     key1: some KeyspaceBytes, key2: some KeyspaceBytes, len: Bool = false, idx: Bool = false, minMatchLen: Int? = nil,
     withmatchlen: Bool = false
@@ -419,21 +405,18 @@ extension KeyspaceCommand {
     Self(
       .init("LCS").value(key1).value(key2).word("LEN", if: len).word("IDX", if: idx).part(
         minMatchLen, after: "MINMATCHLEN"
-      ).word(
-        "WITHMATCHLEN", if: withmatchlen)
+      ).word("WITHMATCHLEN", if: withmatchlen)
     ) { try $0.asLongestCommonSubsequence() }
   }
-  /// Returns the strings at several keys. `MGET`.
+  /// Returns the strings at several keys. This is the command `MGET`.
   @_disfavoredOverload public static func mget(keys: [some KeyspaceBytes]) -> Self where Value == [Bytes?] {
     Self(.init("MGET").values(keys)) { try $0.asOptionalBytesArray() }
   }
-  /// Returns how many bytes the string at a key has. `STRLEN`.
+  /// Returns how many bytes the string at a key has. This is the command `STRLEN`.
   @_disfavoredOverload public static func strlen(_ key: some KeyspaceBytes) -> Self where Value == Int {
     Self(.init("STRLEN").value(key)) { try $0.asInteger() }
   }
-  /// Returns a part of the string at a key. `SUBSTR`.
+  /// Returns a part of the string at a key. This is the command `SUBSTR`.
   @_disfavoredOverload public static func substr(_ key: some KeyspaceBytes, start: Int, end: Int) -> Self
-  where Value == Bytes {
-    Self(.init("SUBSTR").value(key).value(start).value(end)) { try $0.asBytes() }
-  }
+  where Value == Bytes { Self(.init("SUBSTR").value(key).value(start).value(end)) { try $0.asBytes() } }
 }
