@@ -19,6 +19,15 @@ package import TernWeb
 ///
 /// In a Hummingbird application it can share the application's port: see `RouterMethods.addConsole(_:at:)`.
 ///
+/// With `tern-join`, the console of any member shows the whole cluster, and a follower estimates the members' lags from
+/// their latest heartbeats. With Redis's replication, a node shows only its own primary or replicas, unless its process
+/// also runs a sentinel.
+///
+/// The console puts little load on the node. All viewers share one `INFO` per second, and scans of keys take at most a
+/// fifth of the node's time.
+///
+/// Changing a user's password ends that user's logins to the console.
+///
 /// The console serves nothing on the node's port, and a program that does not use this product contains none of its
 /// code.
 public final class Console: Service, Sendable {
@@ -31,12 +40,19 @@ public final class Console: Service, Sendable {
     /// program mounts it with `addConsole(_:at:)`.
     public var port: Int? = 8080
     /// Whether viewers may change data and settings, within the permissions of their user. False by default.
+    ///
+    /// The editor does not write a record that has changed since the viewer opened it, and shows the new version
+    /// instead. An edited record keeps its expiry, and its numbers keep all their digits.
+    ///
+    /// A follower's console can write only with `tern-forward yes`. It reports a change as saved once a quorum has the
+    /// change.
     public var allowsWrites = false
     /// Whether viewers must log in as a user of the node; true by default. A viewer on the node's own machine need not
     /// log in if the node has no password. If this is false, every request has all permissions, so the program must
     /// authenticate its users itself.
     public var requiresLogin = true
-    /// The maximum number of console pages that may be open at once; 64 by default.
+    /// The maximum number of console pages that may be open at once; 64 by default. Further pages get the HTTP status
+    /// 503.
     public var viewersMax = 64
 
     /// Creates the default configuration: a read-only console at `127.0.0.1:8080` that requires a login.

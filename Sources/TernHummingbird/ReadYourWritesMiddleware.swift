@@ -11,6 +11,8 @@ public import Tern
 /// The response to a request that has written data carries a `ConsistencyToken` in a cookie, and in the header
 /// `Tern-Token` for clients without cookies. A request that sends the cookie or the header waits until this instance
 /// has received those writes, so its handler can use local reads. If a handler throws, the response has no token.
+///
+/// A client without cookies should copy the header from the last response that had one into each of its requests.
 public struct ReadYourWritesMiddleware<Context: RequestContext>: RouterMiddleware {
   /// The wait for a token, which may be forged, or belong to writes that a failover has lost. Then the leader is asked
   /// instead.

@@ -31,8 +31,8 @@ extension Response {
     return EventStream(events: results, heartbeat: heartbeat, encoder: encoder).response(to: request)
   }
 
-  /// Sends each element of an asynchronous sequence, such as a live query or chat messages, as a server-sent event with
-  /// JSON data.
+  /// Sends each element of an asynchronous sequence of `Encodable` values, such as a live query or chat messages, as a
+  /// server-sent event with JSON data.
   ///
   /// The response takes the next element only when the client can receive more.
   ///

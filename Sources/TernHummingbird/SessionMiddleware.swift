@@ -27,7 +27,8 @@ public final class RequestSession<Value: Codable & Sendable>: Sendable {
   }
 
   /// Gives the session a new id, which is sent with the response. Call this method after the user signs in, so that the
-  /// previous id is useless to anyone who knew it.
+  /// previous id is useless to anyone who knew it. The call also keeps the new user's session from inheriting stored
+  /// fields of the previous user that this version of the program does not declare.
   public func renewID() { state.withLock { $0.needsID = true } }
 
   fileprivate func begin(_ value: Value?) { state.withLock { $0 = State(value: value) } }

@@ -11,7 +11,12 @@ public import Tern
 ///
 /// Create a `Services` value on every instance before the instance does any work. This also registers the services'
 /// commands, which run on the leading instance. Copies of the value share their state, and a node can have several
-/// `Services`. The article Services of the module Tern has an example of each service, and states the guarantees.
+/// `Services`.
+///
+/// The names of locks, queues and caches, and the keys and tags of a cache, are compared as bytes, as in Redis. Two
+/// Unicode spellings of one string are therefore different names, although they would be the same id of a record.
+///
+/// The articles Services, BackgroundWork and WebServices of the module Tern have an example of each service.
 public struct Services: Sendable {
   /// A failure for a `KeyspaceLeading` from outside of this package, and for the queue of a refused type.
   private var knownStore: Result<any ServiceStore, TernError>
@@ -131,7 +136,8 @@ struct ModuleKeys: Sendable {
 
   func key(_ kind: String, _ name: Bytes) -> Bytes { key(prefix, kind, name) }
 
-  /// As above, but if `name` has a hash tag, it decides about the key's slot: `tern:jobs:data:{shop}mails`.
+  /// Returns the key for a name that may have a hash tag of its own. Such a tag must decide the key's slot, so the
+  /// prefix then has no braces: `tern:jobs:data:{shop}mails`.
   func key(_ kind: String, inSlotOf name: Bytes) -> Bytes { key(prefix(inSlotOf: name), kind, name) }
 
   func prefix(inSlotOf name: Bytes) -> [UInt8] { name.hashTag == nil ? prefix : plainPrefix }

@@ -23,10 +23,18 @@ extension SimulatedCluster {
   public var elapsed: Duration { stateLock.withLock { .milliseconds(world.now - World.beginning) } }
 
   /// Runs the cluster for `duration` of virtual time.
+  ///
+  /// Virtual time also passes while a task waits. A task that waits for a result of `observe`, for a change, or for an
+  /// element of a list lets up to 15 seconds pass, or less if its own timeout is shorter. A task that waits for a
+  /// message through a `keyspace` lets one second pass. Such a task in the background can therefore let keys expire
+  /// between two calls of your test.
   public func advance(by duration: Duration) { run(for: duration) }
 
   /// Kills a process, as `kill -9` does. The process loses its memory and keeps its disk. Returns false if it was
   /// already down.
+  ///
+  /// The subscriptions and change feeds of a crashed instance end. While an instance is down or suspended, the calls of
+  /// its keyspace throw `notRunning`.
   ///
   /// - Throws: `other` if there is no process with that name.
   @discardableResult

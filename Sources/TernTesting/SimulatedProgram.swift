@@ -6,6 +6,9 @@ internal import TernSimulation
 
 /// The custom commands and record types that one version of your program registers on its node. Use
 /// ``SimulatedCluster/deploy(_:to:within:)`` to run different versions on different nodes.
+///
+/// Workers and sessions belong to your test rather than to a node, so a deploy does not replace them. Create them with
+/// the types of both versions, and give both job types the same `queue`.
 public struct SimulatedProgram: Sendable {
   private(set) var commands: [any CustomCommand.Type] = []
   /// The types whose collections a deploy declares.
@@ -96,6 +99,9 @@ extension SimulatedCluster {
   ///
   /// The version's record types replace the node's earlier types, and the deploy waits until the node is ready. To roll
   /// back, deploy the earlier version again.
+  ///
+  /// To test a canary, deploy to one node only. Ask each instance only for the collections of its own version, because
+  /// asking for a collection declares its record type on that instance.
   ///
   /// - Throws: `unavailable` if the deploy takes longer than `limit`, or if the node is not ready because it cannot
   ///   read its records; `other` if there is no node with that name; `reentrant` inside a closure of the cluster.

@@ -4,6 +4,12 @@ extension TernKeyspace {
   /// Creates an index of hashes or JSON documents (`FT.CREATE`).
   ///
   /// Existing keys are indexed in the background. Without `prefix`, the index covers all keys of the type `on`.
+  ///
+  /// A document in which a field has a value of the wrong type is left out of the index, and `FT.INFO` counts it.
+  /// `FLUSHALL` removes the indexes along with the keys.
+  ///
+  /// An `HNSW` field links a vector into its graph after the write. Queries find new vectors at once, but are slower
+  /// until those vectors are linked. While many vectors are waiting, `FT.INFO` reports the index as `indexing`.
   public func ftCreate(
     indexName: some KeyspaceBytes, on: FTCREATE.On = .hash, prefix: [Bytes] = [], filter: String? = nil,
     score: Double? = nil, language: String? = nil, skipinitialscan: Bool = false, stopwords: [String]? = nil,
@@ -26,6 +32,18 @@ extension TernKeyspace {
   ///
   /// A long query continues on a snapshot, so that it does not block other calls. If the index is still being built,
   /// the call waits for it, up to the keyspace's time limit.
+  ///
+  /// To use an option for which this method has no parameter, such as `HIGHLIGHT`, send the query with `command`.
+  /// Sorting by a `SORTABLE` field ignores case in hashes, but not in JSON documents.
+  ///
+  /// Results that rank equally are ordered by their keys, shorter keys first, whereas Redis Stack orders them by their
+  /// last write. You can therefore fetch the pages of one result from different members, with these exceptions:
+  ///
+  /// - `HNSW` is approximate, and each node builds its own graph. Use `FLAT` if you need pages, or fetch all neighbors
+  ///   with one query.
+  /// - Members can differ in the last digits of a distance.
+  /// - Members can differ for an index with `SKIPINITIALSCAN`, because a node that rebuilds the index ignores that
+  ///   option.
   public func ftSearch(
     index: some KeyspaceBytes, query: some KeyspaceBytes, dialect: Int = 2, inorder: Bool = false,
     limit: FTSEARCH.Limit? = nil, nocontent: Bool = false, params: [String: any SearchParameter] = [:],
@@ -44,6 +62,13 @@ extension TernKeyspace {
   ///
   /// A long query continues on a snapshot, so that it does not block other calls. If the index is still being built,
   /// the call waits for it, up to the keyspace's time limit.
+  ///
+  /// Sorting by a `SORTABLE` or numeric field usually saves reading all matches for the first page. The query still
+  /// sorts all matches if `FILTER` or `GROUPBY` precedes `SORTBY`, if `LOAD` replaces the sorted value, or if the field
+  /// is a JSON field that is not `SORTABLE`.
+  ///
+  /// A cursor exists only in the memory of one node. Reading it fails with `Cursor not found` after a restart or a
+  /// failover, or if the node has closed the cursor to free memory.
   public func ftAggregate(
     index: some KeyspaceBytes, query: some KeyspaceBytes, dialect: Int = 2, inorder: Bool = false,
     load: [FTSEARCH.Field] = [], params: [String: any SearchParameter] = [:], slop: Int? = nil,

@@ -38,7 +38,9 @@ extension SearchableRecord {
   /// finite. If such a record is already stored, for example after you change the dimension, it counts as having no
   /// vector.
   ///
-  /// - Parameter dimension: the number of components in each vector, from 1 to 32768.
+  /// - Parameters:
+  ///   - dimension: the number of components in each vector, from 1 to 32768.
+  ///   - algorithm: by default, a search compares the vectors exactly. With `.hnsw()`, the search is approximate.
   public static func vector(
     _ field: KeyPath<Self, some SearchableVector>, dimension: Int, metric: VectorMetric = .cosine,
     algorithm: VectorAlgorithm = .flat

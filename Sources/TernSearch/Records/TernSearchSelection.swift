@@ -33,7 +33,9 @@ public struct TernSearchSelection<Value: SearchableRecord>: Sendable {
   /// This search as a query that you can run with the `db` of a closure, or on a snapshot.
   public var query: SearchQuery<Value> { base.query }
 
-  /// Narrows the search to the records that also meet `condition`. See ``SearchQuery/where(_:)``.
+  /// Narrows the search to the records that also meet `condition`. The condition is applied before the best records are
+  /// chosen. Declare an index for the condition: without an index, every record that the search considers must be
+  /// decoded.
   public func `where`(_ condition: RecordCondition<Value>) -> TernSearchSelection {
     TernSearchSelection(base: base.where(condition), consistency: consistency)
   }

@@ -28,11 +28,20 @@ public struct Cache<Value: Codable & Sendable>: Sendable {
   /// Returns the cached value for `key`. If there is none, one task in the cluster computes the value, and all other
   /// callers wait for the result.
   ///
-  /// A call that begins after an invalidation has returned on this instance never gets the result of an earlier
-  /// computation.
+  /// A hit reads this instance's own data, so on a follower an invalidation takes effect a few milliseconds late. On a
+  /// `RedisClusterKeyspace`, each call asks the server. A miss costs two writes besides the computation: the first
+  /// takes a lock for the value, and the second stores the value and frees the lock.
   ///
-  /// The call reads this instance's own data, so on a follower an invalidation takes effect a few milliseconds late. On
-  /// a `RedisClusterKeyspace`, each call asks the server.
+  /// Once an invalidation has reached this instance, no new call here gets the result of a computation that began
+  /// before the invalidation. On the instance that calls ``invalidate(tag:)`` or ``remove(_:)``, this holds as soon as
+  /// that method returns.
+  ///
+  /// The value's lock has a fixed lease of ten seconds. If the computing instance crashes, the other callers wait about
+  /// 13 seconds, a lease and a quarter, before one of them computes the value. This wait begins when an instance first
+  /// sees the abandoned lock, so a call that comes long after the crash waits just as long.
+  ///
+  /// A value has the tags of the call that computed it. Invalidations are kept for two lifetimes and a minute. If the
+  /// computation of a value with tags takes longer than that, the value is returned but not stored.
   ///
   /// - Parameters:
   ///   - key: identifies the value within this cache; any bytes.
@@ -83,6 +92,9 @@ public struct Cache<Value: Codable & Sendable>: Sendable {
 
   /// Invalidates all values with this tag, including values that are being computed. This takes constant time, however
   /// many values have the tag.
+  ///
+  /// After this method has returned, no new request on this instance gets the result of a computation that began
+  /// earlier. On any other instance, this holds once the invalidation has been replicated there.
   public func invalidate(tag: String) async throws {
     let command = InvalidateTag(
       cache: name, tag: ModuleKeys.inner(Bytes(tag)), lifetime: Int(lifetime.wholeMilliseconds))

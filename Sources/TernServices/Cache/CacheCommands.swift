@@ -1,7 +1,11 @@
 package import Tern
 
-/// The keys of one cache: `{tern:cache}:value:CACHE:KEY`, a hash with `value`, `refresh` (a time) and `tags`;
-/// `{tern:cache}:tag:CACHE:TAG`, the number of its last invalidation; and `{tern:cache}:number`, which counts them.
+/// The keys of one cache.
+///
+/// - `{tern:cache}:value:CACHE:KEY` is a hash with the fields `value`, `refresh` (a time) and `tags`.
+/// - `{tern:cache}:tag:CACHE:TAG` holds the number of the tag's last invalidation.
+/// - `{tern:cache}:horizon:CACHE` holds a time until which invalidations must be kept.
+/// - `{tern:cache}:number` counts the invalidations of all caches.
 package struct CacheKeys: Sendable {
   private static let keys = ModuleKeys("cache")
   static let number = Bytes("{tern:cache}:number")

@@ -13,7 +13,9 @@ final class CacheMiss<Value: Codable & Sendable>: Sendable {
     let state: ReadCache.Answer
   }
 
-  /// How long the computation of a process that died blocks the others.
+  /// The lease of the value's lock. If the holder dies, the other instances take the lock after they have seen it
+  /// unchanged for a lease and a quarter. They do not judge the lock's age by the time of day: a living holder would
+  /// then lose its lock after a clock jump, or under a new leader whose clock is ahead.
   private static var lease: Duration { .seconds(10) }
 
   private let cache: Cache<Value>

@@ -12,10 +12,17 @@ public import Tern
 ///
 /// ``Services/jobs(_:)`` returns the queue of a job type, and `db.enqueue(Mail(…))` adds a job as part of a
 /// transaction.
+///
+/// The settings `queue`, `retries` and `limit` must be static. A stored instance property with one of these names is
+/// just part of the job's data. A computed instance property with such a name configures nothing either, and the log
+/// warns about it.
 public protocol Job: Codable, Sendable, _CheckedJobDeclarations {
-  /// The name of the job's queue; by default the name of the type. The stored keys contain this name, so keep it when
-  /// you rename the type. If a second type has the same default name, that type's calls and its worker throw
-  /// `configuration`.
+  /// The name of the job's queue; by default the name of the type, without its module or enclosing types. The stored
+  /// keys contain this name, so keep it when you rename the type.
+  ///
+  /// If an instance uses a second type with the same default name, that type's calls and its worker throw
+  /// `configuration`. An instance cannot detect a clash with a type that only other instances use, so give each such
+  /// type a name of its own with `static let queue`.
   static var queue: String { get }
   /// How many times a job is attempted, and the pauses between the attempts.
   /// ``JobRetries/init(attempts:first:longest:)`` shows the defaults. You may also declare an `Int`, which is the

@@ -41,7 +41,7 @@ public struct JobQueue<Work: Job>: Sendable {
   ///   - priority: jobs with a higher priority run first.
   ///   - unique: a name that prevents duplicates. While a job with this name is waiting or running, the call adds no
   ///     job, and returns the existing job's number.
-  /// - Returns: the job's number in its queue.
+  /// - Returns: the job's number, which is unique in its queue.
   /// - Throws: a `TernError` if the request fails, such as `unavailable` while there is no leader. After
   ///   `outcomeUnknown`, the job may have been added; with `unique`, it is safe to repeat the call.
   @discardableResult
@@ -70,6 +70,34 @@ public struct JobQueue<Work: Job>: Sendable {
   /// dead letter after 24 hours. Such a job is offered again after a quarter of the time that it has waited so far, but
   /// after at least 250 ms and at most a minute. The worker logs the decoding error once a minute.
   ///
+  /// A new job wakes an idle worker at once, or within 50 ms on Valkey or a Redis Cluster. A worker without jobs writes
+  /// nothing. The worker renews its lease for as long as a handler runs.
+  ///
+  /// At a graceful shutdown, running jobs may continue for `grace`, and are then cancelled. A cancelled job returns to
+  /// the queue without using up an attempt, even if its handler returns without an error. With
+  /// ``JobRetries/atMostOnce``, the job becomes a dead letter instead.
+  ///
+  /// ### Jobs that crash
+  ///
+  /// A job that traps also ends the node of its instance. When a worker has been silent for a lease and a quarter, Tern
+  /// therefore treats the worker's jobs as *suspects*:
+  ///
+  /// - Only one suspect runs at a time in the whole cluster, across all queues. Jobs that are not suspects run beside
+  ///   it.
+  /// - A suspect waits until the cluster can afford to lose the instance that would run it, and counts as delayed
+  ///   meanwhile. On a single node, it does not wait for this.
+  /// - After a process has died while running a suspect, the next suspect starts about one lease later.
+  /// - If a worker dies within half a second of starting a suspect, the job becomes a dead letter, and the log names
+  ///   it.
+  ///
+  /// If the worker dies later than that, the process may have been killed, or other code may have crashed it, so the
+  /// job runs again. Each death uses up an attempt, and adds points to the job. The first death adds three points, as
+  /// does any death within ten seconds of the job's start. Any other death adds one point, and a run of ten minutes
+  /// clears the earlier points. The job becomes a dead letter when it has no attempts left, or has nine points.
+  ///
+  /// Jobs that crash often follow each other in a queue. Until the jobs of a dead worker have become suspects, the
+  /// instances that the cluster cannot afford to lose therefore start no job of that queue.
+  ///
   /// - Parameters:
   ///   - concurrency: how many jobs run at once on this instance.
   ///   - lease: how long other instances wait before they take over the jobs of an instance that died. It should be
@@ -92,6 +120,9 @@ public struct JobQueue<Work: Job>: Sendable {
   ///
   /// After `timeLimit`, the task of `handler` is cancelled and the attempt fails. If `handler` has still not returned
   /// one `lease` later, the job becomes a dead letter, and the worker stops waiting for the handler.
+  ///
+  /// A cancelled handler needs a thread in order to return. While Swift's thread pool has no free thread, the worker
+  /// therefore waits for up to eight leases.
   public func worker(
     concurrency: Int = 4, lease: Duration = .seconds(15), grace: Duration = .seconds(15), timeLimit: Duration,
     _ handler: @escaping @Sendable (Work, JobContext) async throws -> Void

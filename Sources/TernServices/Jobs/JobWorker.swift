@@ -11,7 +11,8 @@ public struct JobWorker<Work: Job>: Service {
   var timeLimit: Duration?
 
   /// Runs jobs until the service shuts down. Running jobs then have a grace period, after which they are cancelled and
-  /// returned to the queue. If the task that calls this method is cancelled, there is no grace period.
+  /// returned to the queue, even if their handlers return without an error. If the task that calls this method is
+  /// cancelled, there is no grace period.
   ///
   /// - Throws: `configuration` if the job's type cannot be used.
   public func run() async throws {

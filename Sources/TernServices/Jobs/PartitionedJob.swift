@@ -13,6 +13,7 @@ internal import TernSharding
 ///
 /// The queue has 120 parts, which workers serve in turn. Order, priorities and unique names apply only within a part,
 /// and all jobs of one partition are in the same part. A partitioned job cannot have a ``Job/limit``.
+/// `JOBS.COUNT` and the console do not show the parts.
 public protocol PartitionedJob: Job {
   /// The partition with whose records and keys the job is stored.
   var partition: Partition { get }

@@ -31,6 +31,8 @@ public struct Leadership: Service {
   /// continue, and otherwise holds it back until the cluster can afford to lose an instance. This method ends both
   /// states, and clears the task's record of crashes. Any instance may call it.
   ///
+  /// Deleting the key `{tern:locks}:held:NAME` from any Redis client also lets the task start again. A deploy does not.
+  ///
   /// - Returns: false if the task was neither stopped nor waiting.
   /// - Throws: a `TernError` if the request fails, such as `unavailable` while there is no leader.
   @discardableResult
@@ -55,9 +57,18 @@ extension Services {
   /// The task preferably runs on the instance whose node leads the cluster. If that node stops leading, the task ends
   /// there, and starts on the instance of the next leader.
   ///
-  /// If an instance dies while it runs the task, Tern suspects the task of causing the crash. The task then runs only
-  /// while the cluster can afford to lose another instance, and Tern stops restarting it if the crashes continue. See
-  /// ``Leadership/resume()``.
+  /// If an instance dies while it runs the task, the task may have caused the crash, so it becomes a *suspect*. It
+  /// remains a suspect until it returns, throws, or has run for ten minutes. These rules apply to suspects:
+  ///
+  /// - A suspect runs only while the cluster can afford to lose the instance that runs it. With three voters, the task
+  ///   waits until the dead voter is back or has been replaced. On a single node or a Redis Cluster, it does not wait
+  ///   for this.
+  /// - Suspects start one at a time, ten seconds apart. No task that is a suspect starts during the first 20 seconds of
+  ///   a job that is a suspect.
+  /// - Tern stops restarting a suspect at its ninth death. A death in the first ten seconds of a run counts as three
+  ///   deaths.
+  ///
+  /// The log names a task that is waiting or stopped. To start the task anyway, call ``Leadership/resume()``.
   ///
   /// - Parameters:
   ///   - name: identifies the task; any bytes. The task holds the lock with this name: see

@@ -5,11 +5,16 @@ extension Services {
   /// meanwhile.
   ///
   /// The lock is renewed while `body` runs. If renewals fail for a whole `lease`, the task of `body` is cancelled, and
-  /// other tasks can take the lock a quarter of a lease later. Clock jumps have no effect. Use the ``Fence`` to reject
-  /// late writes from a process that was suspended.
+  /// other tasks can take the lock a quarter of a lease later. Likewise, the lock of a process that died becomes free
+  /// after a lease and a quarter. Clock jumps have no effect. A task that waits for the lock writes nothing.
   ///
-  /// Tern renews the lock and cancels the task on its own threads, so `body` may compute for long or block. The
-  /// renewals stop once Swift's thread pool has had no free thread for ten minutes.
+  /// Cancellation does not stop code that ignores it. If the lock was lost, this method throws `lockLost` whatever
+  /// `body` returns. Use the ``Fence`` to reject late writes, such as those of a process that was suspended.
+  ///
+  /// Tern renews the lock and cancels the task on its own threads, so `body` may compute or block even while Swift's
+  /// thread pool has no free thread. Once the pool has had no free thread for ten minutes, the program counts as stuck:
+  /// the renewals stop, and the lock is lost one lease later. A longer computation should therefore call
+  /// `await Task.yield()` now and then.
   ///
   /// - Parameters:
   ///   - name: identifies the lock; any bytes.

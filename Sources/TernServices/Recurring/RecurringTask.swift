@@ -76,7 +76,15 @@ extension Services {
   /// once**, and an interrupted slot stays unfinished.
   ///
   /// Unless `missed` is ``MissedSlots/runAll``, a slot is skipped while the previous run continues. If the leader's
-  /// clock is set back by more than ten minutes, the slots in the repeated period are queued again.
+  /// clock is set back by more than ten minutes, the slots in the repeated period are queued again, even with
+  /// `retries: .atMostOnce`.
+  ///
+  /// A changed schedule applies from the start of the first instance that has it. While instances have different
+  /// schedules, as during a deploy, the slots of both schedules are queued, and any instance may run them.
+  ///
+  /// After a process has died while running a slot, all slots of the task are suspects until a slot ends without a
+  /// crash. ``JobQueue/worker(concurrency:lease:grace:_:)`` explains how suspects run. The third death in a row pauses
+  /// the task, and the log says so. ``RecurringTask/resume()`` ends the pause.
   ///
   /// - Parameters:
   ///   - name: identifies the task; any bytes. Use the same name on every instance.

@@ -24,8 +24,9 @@ public struct Schedule: Hashable, Sendable {
   /// A schedule that follows a cron expression in a named time zone:
   /// `try .cron("30 3 * * mon-fri", in: "Europe/Berlin")`.
   ///
-  /// - Throws: `configuration` for an invalid expression (``CronExpression``) or an unknown zone. A program that
-  ///   imports only FoundationEssentials knows no zones but GMT and UTC.
+  /// - Throws: `configuration` for an invalid expression (``CronExpression``) or an unknown zone. On Linux, zones other
+  ///   than GMT and UTC are unknown unless some file of the program has `import Foundation`; FoundationEssentials is
+  ///   not enough.
   public static func cron(_ expression: String, in zoneName: String) throws(TernError) -> Schedule {
     // FoundationEssentials does not know the name UTC.
     if let zone: TimeZone = zoneName == "UTC" ? .gmt : TimeZone(identifier: zoneName) {
@@ -105,6 +106,9 @@ public enum MissedSlots: Hashable, Sendable {
 }
 
 /// Marks slots as run, and puts them into the task's queue, in one transaction.
+///
+/// The queue of the task NAME is `schedule:NAME`. So `{tern:jobs}:slot:schedule:NAME` holds the task's last slot, and
+/// `{tern:jobs}:schedule:schedule:NAME` holds the schedule that an instance has run last. See `JobKeys`.
 package struct TickSchedule: AssumingCommand, RunsWhenMemoryIsFull {
   package static let name = "SCHEDULE.TICK"
   package var task: Bytes

@@ -5,6 +5,9 @@ package import Tern
 /// A deploy may have changed the schedule. So a slot from before this instance's start counts as missed only if the
 /// stored schedule has it too. The instance stores its own schedule once those slots are handled, or another one that
 /// starts with it would take them for missed.
+///
+/// An instance sends a request at least every ten seconds, and stores its schedule again if the answer names a
+/// different one.
 package struct ScheduleClock: Sendable {
   private let schedule: Schedule
   private let missed: MissedSlots

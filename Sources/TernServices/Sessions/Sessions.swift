@@ -91,6 +91,7 @@ public struct Sessions<Value: Codable & Sendable>: Sendable {
   public func end(_ id: String) async throws -> Bool { try await services.run(EndSession(key: key(id))) }
 
   private static var moduleKeys: ModuleKeys { ModuleKeys("sessions") }
+  /// The key that holds a session's value: `{tern:sessions}:NAME:ID`.
   private func key(_ id: String) -> Bytes { Self.moduleKeys.key(ModuleKeys.inner(name), Bytes(id)) }
 
   private var coder: any ValueCoder { services.coder }

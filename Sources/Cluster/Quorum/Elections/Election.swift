@@ -161,6 +161,15 @@ package enum Election<ID: Hashable & Sendable> {
   /// An empty member owes the start of the first epoch that it has promised. But if the fence for that epoch was
   /// delayed, the member's missing volume may hold later data. This matters only once some answer knows of a commit.
   /// Before a cluster's first commit, empty members are normal: they are founders that have not received the data yet.
+  ///
+  /// If most members restart empty and then get a late fence, the other members therefore wait for the missing volumes,
+  /// except in three cases:
+  ///
+  /// - None of the others knows that the cluster has ever committed anything. This looks like an interrupted founding.
+  /// - The others have all crashed without `appendfsync always`, and an empty member has started twice. This looks like
+  ///   a power failure right after a founding.
+  /// - One of the others is a replaced leader, none has data of its successor, and the fence is older than the
+  ///   successor's election.
   private static func mayOweMore(_ member: Candidate, among answered: [Candidate]) -> Bool {
     guard let answer: FenceAnswer = member.answer, !answer.isTrusted else { return false }
     let isEmpty: Bool = answer.position.historyEpoch == 0 && answer.owed?.offset == 0

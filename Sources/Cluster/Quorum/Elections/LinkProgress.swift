@@ -7,6 +7,10 @@
 /// silent for twice as long. The growing timeout also accommodates a leader of an earlier release, which sends a
 /// waiting member only one byte every ten seconds.
 ///
+/// The first link may be silent for `tern-election-timeout` if that is set, and otherwise for 1.4 seconds or the
+/// derived election timeout, whichever is longer. Later links may be silent for up to 16 times as long. Where sentinels
+/// hold the elections, `repl-timeout` applies instead.
+///
 /// Times are milliseconds of the `RunningClock`. The value is part of the `Coordinator`, which the node's lock guards.
 struct LinkProgress: Sendable {
   /// The greatest number of times that the allowed silence is doubled.

@@ -8,6 +8,9 @@
 /// any other pause. A silence of two timeouts or more counts as a real failure that justified an election, and leaves
 /// the timeout unchanged.
 ///
+/// The derived timeout is between 600 ms and 3 seconds. The coordinator adds two round trips to it, and never uses a
+/// derived timeout that is shorter than the lease.
+///
 /// Times are milliseconds of the `RunningClock`. The value is part of the `Coordinator`, which the node's lock guards.
 struct PauseRecord: Sendable {
   private static let timeoutRange: ClosedRange<Int64> = 600...3000

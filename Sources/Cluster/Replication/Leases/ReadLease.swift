@@ -6,6 +6,10 @@ package import TernQuorum
 ///
 /// Until `end`, no client anywhere has seen a write that is missing from this member's log. A lease is counted from the
 /// moment when it was requested, because the grant may have been delayed in the network for any length of time.
+///
+/// The lease also lets the follower choose new ids for records and jobs. The follower asks for a lease when it answers
+/// a heartbeat, so it gets the lease within about 70 ms of its first read or new id. It keeps renewing the lease for a
+/// minute after the last read or new id.
 package struct ReadLease {
   /// How long a follower keeps asking for leases after its last read.
   private static let wantedMilliseconds: Int64 = 60_000

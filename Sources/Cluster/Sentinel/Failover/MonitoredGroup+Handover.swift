@@ -6,6 +6,9 @@ import TernWire
 /// The primary itself holds back writes until the replica has everything, and hands its role over (FAILOVER, Redis 6.2
 /// and later): no write is lost, and none waits longer than a fixed time, after which the primary goes on.
 /// Source: https://redis.io/docs/latest/commands/failover/
+///
+/// By default, the primary holds back writes for up to 80 ms in one attempt, and the sentinel makes up to five attempts
+/// (`SentinelTiming.handoverPause`, `SentinelTiming.handoverAttempts`).
 extension MonitoredGroup {
   // MARK: reports from the primary
 

@@ -1,6 +1,9 @@
 /// Lines of `#` after the last block of an increment, which later blocks overwrite. An fsync is faster if the file's
 /// size stays, and Redis skips such lines.
 ///
+/// A member with `appendfsync always` writes up to 64 KB of filler at a time. Redis cannot recognize a half-written
+/// block in the filler. Tern removes both the filler and such a block when it starts.
+///
 /// ```
 /// sectors   │ block  block  ######\r\n │ ########\r\n ########\r\n │ ########\r\n
 /// ```

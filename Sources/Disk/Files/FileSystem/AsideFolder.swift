@@ -31,8 +31,8 @@ package struct AsideFolder: Sendable {
       + prune(older, room: bytesMax - byteCount(of: folder))
   }
 
-  /// Copies the end of a log to a file in `tails`, which keeps the latest ones. They never displace a folder with whole
-  /// files.
+  /// Copies the end that a member cuts off its log to a file in `tails`, which keeps the latest eight such files. They
+  /// never displace a folder with whole files.
   package func keepTail(of log: AOFLogIndex, from start: Int64, now: Int64) throws(FileSystemError) -> [AOFNotice] {
     guard let bounds = log.bounds, start < bounds.end else { return [] }
     let folder: String = FilePaths.join(directory, "tails")

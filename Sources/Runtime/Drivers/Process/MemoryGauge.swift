@@ -2,7 +2,7 @@ internal import Synchronization
 internal import TernNode
 
 /// Measures the process's memory as the kernel counts it. A container may be resized while it runs, so its limit is
-/// read again.
+/// read again every second.
 final class MemoryGauge: Sendable {
   static let shared: MemoryGauge = MemoryGauge()
   /// The control group takes several files to read.

@@ -6,6 +6,7 @@ internal import TernEngine
 /// connection ends that wait. It must not replace the error or follow it at once, since ioredis and redis-py repeat
 /// commands whose replies they have not read.
 final class FailedTransactions: NodePart {
+  /// The number of ticks for which a connection may stay silent before it is closed, which make half a second.
   private static let silentTicks: Int = 5
 
   /// `failedAt` is in ms since 1970, like `Session.lastInteraction`.

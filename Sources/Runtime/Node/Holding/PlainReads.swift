@@ -4,6 +4,14 @@ internal import TernEngine
 /// plain read need not wait for the commit of writes to other keys (rules 1 and 14). In a pipeline, this applies only
 /// to the plain reads that precede the first command of another kind.
 ///
+/// The plain reads of a pipeline may be mixed with PING and with transactions that only read. On a follower, reads that
+/// arrive together wait for each other.
+///
+/// A command is not a plain read if it has a subcommand or a count of keys (XINFO, ZUNION), if it has more than 1023
+/// keys, or if its connection tracks keys or subscribes. Also, a member records the keys of uncommitted writes only for
+/// a minute after a read has met such a write (`SnapshotPublisher.recordingMilliseconds`). After a quiet minute, all
+/// reads therefore wait for the next uncommitted write.
+///
 /// This class parses the requests a second time, so that the engine's own path does no extra work. A request that it
 /// does not recognize waits for the whole log, which is always safe.
 ///

@@ -201,7 +201,8 @@ package struct AOFState {
     mutating func noteFailure(now: Int64) {
       lastSucceeded = false
       failuresInARow += 1
-      // As in Redis, after the third failure in a row. Otherwise a full disk would be filled again ten times a second.
+      // As in Redis, automatic rewrites wait a minute after the third failure in a row, and twice as long after each
+      // further failure, up to an hour. Otherwise a full disk would be filled again ten times a second.
       if failuresInARow >= 3 { nextAutomaticAt = now + min(60, 1 << Int64(min(failuresInARow - 3, 6))) * 60_000 }
     }
   }

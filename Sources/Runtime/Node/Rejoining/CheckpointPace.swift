@@ -3,6 +3,9 @@
 /// After each checkpoint, writes must copy the blocks that they change. So large copies postpone the next one: after
 /// `SETBIT` on a string of 256 MB, it waits for 15 MB of log or 25 seconds. A replaced leader that has no usable
 /// checkpoint cannot undo its uncommitted writes in memory, and loads its own files again.
+///
+/// A replaced leader can undo up to 1 GB of log in memory, or 16 MB while memory is short. After a restart, it can undo
+/// 4 MB, which is the distance of the earliest checkpoint that it takes while loading.
 struct CheckpointPace {
   /// The member at one tick.
   struct Sample {

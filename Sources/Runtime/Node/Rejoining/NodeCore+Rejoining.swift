@@ -10,6 +10,8 @@ internal import TernReplication
 ///     files that reach the fork ────▶ reload ───────┘
 ///
 /// The append-only file is then cut at the same offset (`Truncation`).
+///
+/// A rollback keeps the member's indexes, and needs no second copy of the data.
 extension NodeCore {
   private var memberPosition: QuorumPosition {
     QuorumPosition(historyEpoch: quorum?.historyEpoch ?? 0, offset: engine.log.endOffset)

@@ -4,6 +4,9 @@ internal import TernEngine
 ///
 /// A *question* asks the leader how much of the log a linearizable read must see. It is either TERN-READ or
 /// TERN-COMMITTED. Each `askedAt` is in milliseconds of the steady clock.
+///
+/// For these reads, the follower judges expiry as of the leader's answer. A read therefore never misses a key whose
+/// lifetime was extended in time, but may show a key that expired while the read was under way.
 struct ReadQuestions {
   /// Which kind of question the leader has answered. `leaderTime` is the leader's clock when it took the position, in
   /// milliseconds since 1970.

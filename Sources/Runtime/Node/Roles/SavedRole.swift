@@ -5,6 +5,10 @@ package import TernEngine
 /// Sentinels send CONFIG REWRITE, so that redis-server restarts in its new role. A node that cannot rewrite a
 /// configuration file saves this instead. Otherwise a former primary would take writes again after a restart, and a
 /// promoted replica would give up its own.
+///
+/// `RoleSaving` decides when the role is saved. The file exists only while the role differs from the configured role,
+/// and the log says so at each start. CONFIG REWRITE still answers with an error, because it saves no other settings
+/// there.
 package struct SavedRole: Hashable, Sendable {
   /// The `replicaof` that this overrides; nil for a primary.
   package let configured: ServerAddress?

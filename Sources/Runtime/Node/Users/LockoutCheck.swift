@@ -3,7 +3,8 @@ internal import TernEngine
 /// The users as which other members have logged in lately. An open connection does not tell, since it outlives a change
 /// of `masteruser`.
 struct MemberLogins {
-  /// Each member logs in to each voter every five seconds.
+  /// How long a user stays protected after its last login, and thus after a change of `masteruser`. Each member logs in
+  /// to each voter every five seconds, so this time covers two logins.
   private static let milliseconds: Int64 = 12_000
 
   private var times: [[UInt8]: Int64] = [:]

@@ -3,6 +3,10 @@
 /// Commands about the connection or the member stay behind. They run when the leader has executed the others, and their
 /// replies are inserted at their original positions in the reply to EXEC. They touch no data, so the transaction is
 /// still atomic.
+///
+/// The follower queues the commands itself, and answers QUEUED. If the leader then refuses to queue a command, EXEC
+/// fails with the leader's reason, such as OOM, and nothing is applied. Commands that list users are among those that
+/// stay behind.
 package struct ForwardedTransaction {
   private enum Destination {
     case leader

@@ -8,7 +8,8 @@
 /// Every plan has all matches. So the ranges of any one plan are a complete footprint, whatever else the query has
 /// read.
 package final class IndexQuery {
-  /// A transaction sends its ranges to the leader. Beyond this, neighbours are joined.
+  /// The most ranges that a query notes for a transaction or an observer. A transaction sends its ranges to the leader.
+  /// Beyond this number, neighbouring ranges are joined, so more writes make the query run again.
   private static let notedRangesMax: Int = 4096
   private static let orderedPlansMax: Int = 3
 

@@ -11,7 +11,16 @@ internal import TernQuorum
 /// stopped accepting commands from the old link (rule 14). If the log has a receipt, the client gets the reply from it.
 /// Otherwise the command is sent again.
 ///
-/// If no leader is found in time, or the log cannot supply the reply, the client gets UNCERTAIN.
+/// A receipt adds about 130 bytes and the reply to the log. It has the form of a published message, so a redis-server
+/// that follows the cluster publishes it on the channel `__tern:reply`.
+///
+/// The client gets UNCERTAIN if no leader is found in time, or if the log cannot supply the reply. The log cannot
+/// supply it in these cases:
+///
+/// - This member needs a full sync, or has to undo writes that the new leader lacks.
+/// - The command was applied, and its reply is longer than 4 KB, or 64 KB for a blocking command.
+/// - The transaction has a command with a cursor, or a command that administers the server.
+/// - This member or the crashed leader runs an earlier release.
 ///
 /// The node's lock guards this state.
 final class LostReplies: NodePart {
