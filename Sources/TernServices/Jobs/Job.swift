@@ -105,6 +105,8 @@ public struct JobRetries: Codable, Hashable, Sendable {
 ///   }
 /// }
 /// ```
+///
+/// Register such a command on every instance, since it runs on the leader.
 public struct JobTicket: Codable, Hashable, Sendable {
   /// The name of the job's queue.
   public let queue: Bytes
