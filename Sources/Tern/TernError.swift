@@ -63,6 +63,10 @@ public struct TernError: Error, Hashable, Sendable, CustomStringConvertible {
     /// The log no longer holds the position of the change feed: start from a ``Node/snapshot()``.
     public static let tooOld = Code(rawValue: "tooOld")
     /// A value could not be encoded (``ValueCoder``).
+    ///
+    /// A write also throws this error for a record that its own type cannot read back, because that record would make
+    /// all queries throw. That happens if `init(from:)` rejects a value, or with `let id = UUID()`, which `Codable`
+    /// does not decode.
     public static let notEncodable = Code(rawValue: "notEncodable")
     /// A custom command (``Node/register(_:)``) or a command of a ``NodeModule`` is unknown to the leader, or to this
     /// node. Nothing was applied.
@@ -92,6 +96,10 @@ public struct TernError: Error, Hashable, Sendable, CustomStringConvertible {
     public static let invalidQuery = Code(rawValue: "invalidQuery")
     /// An indexed property no longer gives the value that the index has for a record, for example because it reads the
     /// clock.
+    ///
+    /// A query throws this error when it reads such a record through that index. It cannot notice records outside its
+    /// range, and `count()` reads only a few records at each end, or none on a Redis Cluster.
+    /// ``TernRecords/problems()`` checks all records.
     public static let staleIndex = Code(rawValue: "staleIndex")
     /// Any other error. The message describes it, and ``TernError/serverCode`` holds the server's code.
     public static let other = Code(rawValue: "other")

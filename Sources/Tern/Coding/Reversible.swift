@@ -6,9 +6,27 @@
 /// }
 /// ```
 ///
-/// A record of this type is stored in the old form until you call ``RecordCollection/finalizeVersion(_:force:)``.
-/// Meanwhile, writing a record that the old form cannot hold throws ``TernError/Code/notFinal``. Other values, such as
-/// jobs and the fields of records, use the old form until you remove the conformance. See <doc:Evolving>.
+/// A record of this type is stored in the old form until you call ``TernRecords/finalizeVersion(_:force:)``. Meanwhile,
+/// writing a record that the old form cannot hold throws ``TernError/Code/notFinal``. See <doc:Evolving>.
+///
+/// If the new version also adds a field, add it to the old declaration as an optional, and convert it in both
+/// directions. Old instances then keep the field. An `update` of a record rewrites only the top-level fields that it
+/// changes, so a field that the migration drops is still there after a rollback. A new or replaced record is stored as
+/// `reverted()` returns it.
+///
+/// Conversions can form a chain. If version 3 converts back to 2, and 2 to 1, records are stored in version 1 until you
+/// call `finalizeVersion(2)` or `finalizeVersion()`. The chain ends at the first type that is not `Reversible`.
+///
+/// Only a collection has a final version. Other values, such as jobs and the fields of records, use the old form until
+/// you remove the conformance. If the old form cannot hold such a value, the outcome depends on where the value is:
+///
+/// - In a field of a record, the write throws ``TernError/Code/notFinal``, since the new form would stop the queries of
+///   old instances.
+/// - A job, a session, the value of a ``Key``, and a command's argument or result get the new form, which old instances
+///   cannot read.
+///
+/// Add no field to the type in the release that removes the conformance. The release before it would refuse to update
+/// such values, since converting them back would drop the field.
 public protocol Reversible: Versioned where Previous: Encodable {
   /// Converts this value to the previous version. The result must depend on nothing but this value.
   ///

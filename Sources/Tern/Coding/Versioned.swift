@@ -21,8 +21,13 @@
 /// data of a newer version throws ``TernError/Code/newerVersion``. A type without this protocol has version 1. To keep
 /// old instances working, and to allow a rollback, also conform to ``Reversible``. See <doc:Evolving>.
 ///
-/// The version is stored in the value: `{"id":7,"names":["Ada"],"tern:version":2}`. Older code can still replace it
-/// with `upsert` or `set`.
+/// For version 3, rename `Customer` to `CustomerV2`, and migrate from that type.
+///
+/// Data of a new version disturb only old instances. In a cluster, a voter with newer record types takes over as
+/// leader, so that commands and unique checks can read every record.
+///
+/// The version is stored in the value: `{"id":7,"names":["Ada"],"tern:version":2}`. JSON that you write with the
+/// command `RECORDS` must have this field, too. Older code can still replace the value with `upsert` or `set`.
 public protocol Versioned: Codable {
   /// The type of the previous version. If that type is `Versioned` too, migrations run one after the other. Otherwise
   /// it is used only for data of version `version - 1`.

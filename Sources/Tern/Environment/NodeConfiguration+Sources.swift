@@ -5,9 +5,22 @@ internal import TernEngine
 #endif
 
 extension Node.Configuration {
-  /// Reads the settings from the environment: `TERN_PORT`, `TERN_CLUSTER_JOIN` and so on, as listed in <doc:Operating>.
-  /// Missing settings keep their defaults. ``Node/init(configuration:logger:)`` reports misspelled names, and settings
-  /// that contradict each other.
+  /// Reads the settings from the environment: `TERN_PORT`, `TERN_CLUSTER_JOIN` and so on, as listed in <doc:Settings>.
+  /// Missing settings keep their defaults.
+  ///
+  /// Quotes and spaces around a value are removed, except from a password, or from a folder that exists under that
+  /// exact name. The address of a Kubernetes service, such as `TERN_PORT=tcp://10.0.0.1:6379`, is ignored.
+  ///
+  /// ``Node/init(configuration:logger:)`` checks the settings, and throws for these mistakes:
+  ///
+  /// - a misspelled or incomplete setting for storage, replication, the password or TLS, unless your program makes that
+  ///   setting itself
+  /// - settings that contradict each other
+  /// - an empty directory name, or an empty list of instances
+  /// - a path that needs a shell, such as `~/data`
+  ///
+  /// It warns about other names that resemble a setting, such as `TERN_MAXMEMORY`. If it mistakes a variable of your
+  /// own for such a name, remove the variable from the dictionary that you pass.
   ///
   /// - Parameter environment: the variables to read. For those of this process, pass
   ///   `ProcessInfo.processInfo.environment`.
@@ -19,8 +32,10 @@ extension Node.Configuration {
 
   #if Configuration
     /// Reads the settings from swift-configuration, with the providers of the program's reader. The keys are listed in
-    /// <doc:Operating>; with `reader.scoped(to: "tern")` they are below `tern`. Missing settings keep their defaults.
+    /// <doc:Settings>; with `reader.scoped(to: "tern")` they are below `tern`. Missing settings keep their defaults.
     /// Needs the package trait `Configuration`.
+    ///
+    /// A reader cannot list its keys, so the node warns only about the most common misspellings.
     ///
     /// - Throws: ``TernError/Code/configuration`` for a value that is not valid.
     public init(reader: ConfigReader) throws(TernError) {

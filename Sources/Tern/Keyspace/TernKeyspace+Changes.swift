@@ -1,7 +1,7 @@
 internal import TernEngine
 internal import TernNode
 
-/// Snapshots and the change feed: see <doc:Transactions#Snapshots>.
+/// Snapshots and the change feed: see <doc:LargeChanges#Snapshots>.
 extension TernKeyspace {
   /// Returns a snapshot of all databases at one moment, for work that outlasts a read closure. The snapshot is as fresh
   /// as a read, and as safe from being undone by a failover.
@@ -23,6 +23,9 @@ extension TernKeyspace {
   /// sequence begins after all writes that have returned, or at `position`. The sequence ends when the node stops. It
   /// throws ``TernError/Code/tooOld`` if its consumer has fallen further behind than the log reaches (<doc:Limits>).
   /// One task may use it at a time.
+  ///
+  /// Each change's ``Change/cause`` tells a command from an expiry or an eviction. Without a quorum, a failover can
+  /// undo changes that were already delivered.
   ///
   /// - Parameters:
   ///   - pattern: a glob for keys, as in `KEYS`. Changes of whole databases are always delivered.

@@ -42,9 +42,13 @@ extension TernKeyspace {
     return try await run(KeyspaceCommand(request) { $0 }, fileID: fileID, line: line)
   }
 
-  /// Runs a Lua script as one transaction. See <doc:Scripts>.
+  /// Runs a Lua script as one transaction, and returns its result as any ``ReplyConvertible`` type. See <doc:Scripts>.
   ///
-  /// - Throws: the errors of a typed command, and the errors that the script raises.
+  /// While your program runs a script on its own thread, all Redis clients of the node wait instead of getting `BUSY`,
+  /// and only the time limit for scripts can stop the script.
+  ///
+  /// - Throws: the errors of a typed command, and the errors that the script raises. If the script fails after a write,
+  ///   the error's ``TernError/isOutcomeUnknown`` is true.
   @discardableResult
   public nonisolated(nonsending) func eval<Value: ReplyConvertible>(
     _ script: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [],

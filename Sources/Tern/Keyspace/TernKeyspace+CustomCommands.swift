@@ -6,10 +6,27 @@ extension TernKeyspace {
   /// the time limit and the durability of this copy of the keyspace. If the name is invalid or taken, its calls throw
   /// ``TernError/Code/configuration``, and so does a later ``Node/start()``.
   ///
+  /// Redis clients pass the arguments in these forms:
+  ///
+  /// | type | form |
+  /// |---|---|
+  /// | `Bool` | `1` or `0` |
+  /// | numbers, `Date` (seconds since 1970) | decimal digits |
+  /// | `String`, ``Bytes``, `[UInt8]`, `Data`, `UUID`, an enum with raw values | the value as it is |
+  /// | nil | empty, or left out at the end |
+  /// | arrays, structures, `Decimal`, `URL` | JSON |
+  ///
+  /// They get the result in the same forms, except that nil is null, an array is an array, and no result is `OK`.
+  ///
+  /// If you turn a ``CustomCommand`` into a procedure, give the procedure a new name. Otherwise the procedure would
+  /// mistake the calls of older instances for calls of Redis clients, and would not check their types.
+  ///
   /// - Parameters:
   ///   - name: must be the same in every version of your program, and is not case-sensitive. For Redis clients, a name
   ///     without a dot gets the prefix `APP.`.
-  ///   - errorTypes: the `Codable` errors of `body` that are private or local types. Others need not be listed.
+  ///   - errorTypes: the `Codable` errors of `body` that are private or local types, which Swift cannot find by name.
+  ///     Others need not be listed. An error arrives as a ``TernError`` with its text if its type is not found, if it
+  ///     has more than 40 KB of JSON, or if the caller's version of the program cannot decode it.
   ///   - body: runs under the leader's lock, so keep it short. **Values that it captures are the leader's.** Pass
   ///     everything that belongs to a call as an argument.
   public func procedure<each Argument: Codable & Sendable, Output: Codable & Sendable>(
@@ -32,6 +49,10 @@ extension TernKeyspace {
 
   /// Registers the program's custom commands. Call it on every instance, before the node starts: see
   /// ``Node/register(_:)``. A Redis Cluster needs no registration.
+  ///
+  /// Unlike the calls of a ``Procedure``, the calls of a custom command do not name the types of their arguments. So
+  /// during a deploy, the leader refuses additional arguments, but reads the others as the types of its own version. A
+  /// new property at the end of the command may be optional, or have a ``Default``.
   public func register(_ commands: any CustomCommand.Type...) {
     guard let store: any KeyspaceTransacting = backend.host?.store else { return }
     for command in commands { store.register(command) }

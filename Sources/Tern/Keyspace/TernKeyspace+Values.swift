@@ -137,7 +137,8 @@ extension TernKeyspace {
     return try bytes.map { try coder.value(Value.self, in: $0, at: key.name) }
   }
 
-  /// The decoded value at `key`, or nil if there is none. The call also sets the key to expire after `lifetime`.
+  /// The decoded value at `key`, or nil if there is none. The call also sets the key to expire after `lifetime`, so a
+  /// value such as a session lives as long as it is used.
   ///
   /// - Throws: ``TernError/Code/notConvertible`` if the ``coder`` cannot read it.
   public nonisolated(nonsending) func get<Value: Decodable>(

@@ -1,5 +1,5 @@
 /// The data of a program: its keys, records, transactions and messages. It is the one value that a program passes
-/// around. ``Node/keyspace`` returns it. See <doc:AnyNode>.
+/// around. ``Node/keyspace`` returns it. See <doc:GettingStarted>.
 ///
 /// ```swift
 /// let store = node.keyspace
@@ -10,6 +10,14 @@
 /// Every call works on a single node and on each instance of a cluster. A read sees all writes that have returned
 /// anywhere. A write is applied once, and returns when it is durable. A call waits for the node's start and through a
 /// failover, until its time limit. In a cluster, these guarantees need a quorum: see <doc:Durability>.
+///
+/// A command that waits for elements, such as `blpop`, occupies no connection meanwhile. Redis clients that wait on the
+/// leader are served first, and a failover can delay the return beyond the command's timeout. An element that such a
+/// call returns has been taken, even if the task was cancelled meanwhile. Nothing was taken if the call returns nil or
+/// no entries, or throws `CancellationError` or ``TernError/Code/unavailable``.
+///
+/// This type replaces the calls `transaction`, `publish`, `subscribe` and `observe` of a ``Node``, which keep working.
+/// Code that is generic over ``KeyspaceTransacting`` or ``KeyspaceLeading`` can take a `TernKeyspace` instead.
 ///
 /// The parameters `fileID` and `line` identify a call in the statistics (<doc:SlowCalls>). Leave them out.
 public struct TernKeyspace: Sendable {
@@ -49,7 +57,11 @@ public struct TernKeyspace: Sendable {
   // MARK: modified copies
 
   /// A copy whose reads may return older data, if `consistency` allows that, and then need no leader: see
-  /// <doc:AnyNode#When-old-data-will-do>. Its writes and transactions are unchanged.
+  /// <doc:Reading#When-old-data-will-do>. Its writes and transactions are unchanged.
+  ///
+  /// Some commands ask the leader at any consistency: scans, scripts, `FT.SEARCH`, `HKEYS`, `HVALS`, `LCS`, `PFCOUNT`,
+  /// stream commands other than `XLEN` and ranges, and commands about the server. To run them on this instance's own
+  /// data, call them in a `read` closure.
   public func with(consistency: ReadConsistency) -> TernKeyspace {
     var copy: TernKeyspace = self
     copy.consistency = consistency
@@ -59,6 +71,8 @@ public struct TernKeyspace: Sendable {
   /// A copy that uses another database. Records, services, snapshots and change feeds need a keyspace for database 0,
   /// and a Redis Cluster has only that database. With another database, such calls throw
   /// ``TernError/Code/noSuchDatabase``.
+  ///
+  /// Snapshots and change feeds cover all databases, although they are taken from the keyspace for database 0.
   public func with(database: Int) -> TernKeyspace {
     var copy: TernKeyspace = changingOptions { $0.database = database }
     copy.database = database
@@ -71,6 +85,11 @@ public struct TernKeyspace: Sendable {
 
   /// A copy whose writes return when they have this durability, instead of the leader's configured one. Its reads
   /// are unchanged. The servers of a Redis Cluster keep their own settings.
+  ///
+  /// A linearizable read on any instance sees a write once it has returned, even with ``Node/Durability/async``. So the
+  /// first write that does not wait for the quorum takes back the followers' read leases, which let them read without
+  /// asking the leader. That delays the write by a round trip, or by up to 200 ms if a follower is silent. The leases
+  /// stay off until a second after the last such write. Tern's rate limiters and sessions leave them on.
   public func with(durability: Node.Durability) -> TernKeyspace { changingOptions { $0.durability = durability } }
 
   /// This copy, or for commands that only read, one without its durability. With `.async`, the leader would answer
@@ -105,7 +124,7 @@ extension KeyspaceTransacting {
 }
 
 extension RedisClusterKeyspace {
-  /// The data on the Redis Cluster's servers, with the same interface as ``Node/keyspace``. <doc:Growing> lists the
-  /// calls that differ on a Redis Cluster.
+  /// The data on the Redis Cluster's servers, with the same interface as ``Node/keyspace``. <doc:OnRedisCluster> lists
+  /// the calls that differ on a Redis Cluster.
   public var keyspace: TernKeyspace { TernKeyspace(backend: .cluster(self)) }
 }

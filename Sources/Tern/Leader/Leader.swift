@@ -9,7 +9,7 @@ internal import TernNode
 ///
 /// Results and errors are those of the leader. A call is retried until ``limit`` has passed, so a failover causes a
 /// pause and not an error. A write is applied once, even if its reply is lost, and returns when it is visible on this
-/// instance: see <doc:AnyNode>. Reads are linearizable if writes wait for a quorum (`tern-durability quorum`).
+/// instance: see <doc:Durability>. Reads are linearizable if writes wait for a quorum (`tern-durability quorum`).
 /// Otherwise they return the primary's latest data.
 ///
 /// Swift closures cannot be sent: ``Node/write(database:fileID:line:_:)-q74t`` on a node that does not lead throws
@@ -17,7 +17,7 @@ internal import TernNode
 /// all, use `node.transaction`.
 ///
 /// After a mirror has switched over, calls on database 0 go to the mirror's target, and behave like those of a
-/// ``RedisClusterKeyspace``: see <doc:Growing>.
+/// ``RedisClusterKeyspace``: see <doc:OnRedisCluster>.
 public struct Leader: Sendable {
   let node: Node
   /// The number of the database on which this handle's commands run.
@@ -58,6 +58,9 @@ public struct Leader: Sendable {
   /// Runs one command on the leader, and returns its result with a token for the log's position after the command. A
   /// read with ``ReadConsistency/after(_:)`` and that token sees the write on any node. The errors are those of
   /// ``run(_:)``.
+  ///
+  /// Use the calls of a ``TernKeyspace`` instead, whose reads see all writes that have returned. If you still need a
+  /// token, make the calls within `ConsistencyToken.ofWrites { … }`.
   @available(*, deprecated, message: "use run(_:), within ConsistencyToken.ofWrites if another instance needs a token")
   public func runWithToken<Value>(_ command: KeyspaceCommand<Value>) async throws -> (
     value: Value, token: ConsistencyToken
@@ -83,6 +86,9 @@ public struct Leader: Sendable {
   /// command that fails does not undo the others: each has its own result. If a command is malformed, none of them
   /// runs. For changes that must happen together or not at all, such as a transfer of money, use `node.transaction`.
   ///
+  /// Use `keyspace.pipelineResults(…)` instead, which behaves in the same way. `keyspace.pipeline(…)` throws the first
+  /// error instead of returning it.
+  ///
   /// - Throws: the errors of ``run(_:)``, except for errors of the commands themselves.
   @available(*, deprecated, message: "use keyspace.pipelineResults(…), or keyspace.transaction { db in … }")
   public func transaction<each Value>(
@@ -99,6 +105,9 @@ public struct Leader: Sendable {
 
   /// Runs an array of commands on the leader as one transaction (`MULTI`, `EXEC`), and returns a result for each. As in
   /// Redis, a command that fails does not undo the others. If a command is malformed, none of them runs.
+  ///
+  /// Use `keyspace.pipelineResults(…)` instead, which behaves in the same way. `keyspace.pipeline(…)` throws the first
+  /// error instead of returning it.
   @available(*, deprecated, message: "use keyspace.pipelineResults(…), or keyspace.transaction { db in … }")
   public func transaction<Value>(_ commands: [KeyspaceCommand<Value>]) async throws -> [Result<Value, TernError>] {
     guard !commands.isEmpty else { return [] }
@@ -126,6 +135,11 @@ public struct Leader: Sendable {
 extension Node {
   /// A handle that runs commands on database 0 of the leader. That is the leader of this node's cluster, or this node's
   /// primary, or this node itself.
+  ///
+  /// New code needs this handle only to change the cluster's members. For data, use ``Node/keyspace``, with its
+  /// `with(database:)`, `with(timeLimit:)` and `with(durability:)`. The handle's other calls keep working.
+  ///
+  /// Reads that need no lock bypass the leader's command statistics and `rename-command`.
   public var leader: Leader { Leader(node: self, database: 0, limit: leaderTimeout, durability: nil) }
 
   /// Returns a handle that runs commands on the leader, with the given database, time limit and durability.

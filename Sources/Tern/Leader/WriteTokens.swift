@@ -3,8 +3,8 @@ internal import TernNode
 
 extension ConsistencyToken {
   /// Runs `body`, and returns its result with a token that covers the writes of `body` and its child tasks: records,
-  /// transactions, jobs, and everything else that goes through ``Node/leader``. The token is nil if nothing was
-  /// written.
+  /// transactions, jobs, and everything else that goes through ``Node/leader``. The token is nil if `body` has made no
+  /// write and no transaction.
   ///
   /// ```swift
   /// let (_, token) = try await ConsistencyToken.ofWrites { try await tickets.delete(7) }

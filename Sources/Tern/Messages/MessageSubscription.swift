@@ -9,7 +9,7 @@ public enum MessageEvent<Value> {
   case unreadable(TernError)
   /// Messages are missing at this point in the sequence. If the buffer overflowed, `count` is the number of dropped
   /// messages. After a full sync, or a failover without a quorum, `count` is nil: any number of messages may be
-  /// missing, or none.
+  /// missing, or none. A replaced leader that undoes its last writes also reports a gap.
   case missed(count: Int?)
 }
 

@@ -8,6 +8,9 @@ internal import TernWire
 extension Node {
   /// A continuous copy of this node's data on a Valkey or Redis server or cluster, called the target. Start one with
   /// ``Node/mirror(to:user:password:)``. See <doc:Growing>.
+  ///
+  /// The mirror sends only committed keys, and follows the target's failovers and moving slots. After a restart or a
+  /// failover of Tern, it resumes from the log. If the log does not reach back far enough, it copies everything again.
   public struct Mirror: Sendable {
     let node: Node
 
@@ -33,7 +36,9 @@ extension Node {
     public struct Status: Hashable, Sendable {
       /// The phase that the mirror is currently in.
       public var state: State
-      /// A description of the latest problem, or nil if there is none that still matters.
+      /// A description of the latest problem, or nil if there is none that still matters. It names anything that the
+      /// target refuses, such as databases other than 0, or expiring hash fields on a server older than Redis 7.4 or
+      /// Valkey 9.
       public var problem: String?
       /// The number of keys that the first copy has sent so far.
       public var keysCopied: Int
@@ -57,12 +62,32 @@ extension Node {
       /// Descriptions of what would go wrong after a switch, such as a call that your program makes on any instance, or
       /// a server of the target that evicts keys. ``Mirror/switchOver(within:force:)`` refuses to switch while there
       /// are any, unless it is forced. See <doc:Growing#Switch>.
+      ///
+      /// In a cluster, each description ends with the instances that have noted the obstacle. Your own commands and
+      /// scripts run on the leader, so they are noted there. A method that does not know the file and line of its call
+      /// is listed by its name.
+      ///
+      /// Each instance lists up to 24 call sites that use several slots, and 24 other call sites, and says if there are
+      /// more. The list also names each instance whose obstacles are unknown, because it does not answer or runs an
+      /// earlier release of Tern.
       public var obstacles: [String]
       /// The reason why the target may have lost data since the switch, such as a restart of one of its servers, or nil
       /// if there is none. This node has then lost the same data, because it follows the target exactly.
+      ///
+      /// | a primary of the target | what may be lost |
+      /// |---|---|
+      /// | restarts | the writes that were not in its files; without files, all of its keys |
+      /// | is replaced by its replica, or leaves the cluster | the last writes, which the replica had not received |
+      /// | runs `FLUSHALL`, `FLUSHDB` or `SWAPDB` | all of its keys |
+      /// | evicts keys | the evicted keys |
+      /// | joins while no mirror runs | unknown, since the mirror has not seen the server's past |
       public var dataLoss: String?
       /// The file that holds this node's data as of the switch, in the form `PATH on HOST`. It is nil until the file is
       /// complete, and for a node without a directory. See <doc:Growing#Return>.
+      ///
+      /// If the leader fails before the file is complete, the next leader saves it. Tern keeps the file until the next
+      /// switch, which moves it to `tern-aside`. While the file cannot be written, the node copies nothing from the
+      /// target, and ``Status/problem`` says why. A return that accepts a loss does without the file.
       public var switchSnapshot: String?
     }
 
@@ -99,6 +124,8 @@ extension Node {
     /// from then on answers every command with `MOVED`, even after a restart. ``Node/leader``, collections and
     /// subscriptions use the target from then on. Calls on the node's own data throw ``TernError/Code/moved``.
     ///
+    /// A very large key that changes all the time makes the pause longer than usual.
+    ///
     /// - Parameters:
     ///   - limit: the time limit for the whole switch. Writes are paused only for its last part. If the limit is too
     ///     short for the comparison, another call within a minute continues the comparison.
@@ -121,6 +148,10 @@ extension Node {
 
     /// Brings the clients back to this node after ``switchOver(within:force:)``, together with everything that was
     /// written to the target since the switch. The mirror then resumes copying to the target.
+    ///
+    /// A switch that Tern 0.4.0 made can return, too. The first upgraded leader saves its data, including the keys at
+    /// `__tern:lost:KEY`, and then deletes those keys. It reports a ``Status/dataLoss`` if a server of the target has
+    /// ever evicted keys, been flushed or had a failover, even before the switch.
     ///
     /// - Parameters:
     ///   - limit: the time limit for the whole return. Writes to the target are paused only for its last part.
@@ -149,6 +180,8 @@ extension Node {
 
     /// Brings the clients back to this node when the target is lost, and ends the mirror. The node keeps all the data
     /// that it had received from the target.
+    ///
+    /// The call neither pauses the target nor waits for the target's last writes.
     ///
     /// - Throws: ``TernError/Code/refused`` if this node already serves the clients, or if it is a member that does not
     ///   lead.

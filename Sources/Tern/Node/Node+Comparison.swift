@@ -26,11 +26,25 @@ extension Node {
   }
 
   /// Makes all members of the cluster compare their data at one position of the log, and returns their findings. It
-  /// works on any instance. The members also do this [by themselves](doc:Durability#Members-compare-their-data).
+  /// works on any instance. A follower that differs from the leader and a majority copies the leader's data afterwards.
+  /// See <doc:Durability>.
   ///
-  /// A follower that differs from the leader and a majority copies the leader's data afterwards. Reads and writes go
-  /// on meanwhile. Each member uses at most 2 % of a core, so the call takes long if there are many keys. It has no
-  /// time limit.
+  /// Each member takes a snapshot at the same committed position, and sends digests of it to the leader. The comparison
+  /// writes nothing, and neither reads nor writes wait for it. A member uses at most 2 % of a core, so a million short
+  /// keys take about twenty seconds. The call has no time limit. A member gives up if its snapshot keeps more than an
+  /// eighth of its memory, or less when memory is short.
+  ///
+  /// The members compare keys, values and expiry times, and the position and the pending ids of each consumer group.
+  /// They do not compare expired keys, encodings, functions, search indexes or users. Members that run Tern 0.6.0 or
+  /// earlier do not take part, and under such a leader no member does.
+  ///
+  /// The members also compare their data automatically:
+  ///
+  /// - five seconds after a follower has connected, which covers each upgrade, restart and election
+  /// - every minute while the data change, and otherwise after `tern-check-interval`, which is one day by default
+  ///
+  /// `tern-check-interval 0` turns the automatic comparisons off, except after a follower has connected during an alarm
+  /// about differing data.
   ///
   /// - Throws: ``TernError/Code/refused`` if this node is not a member of a quorum; ``TernError/Code/notRunning``;
   ///   `CancellationError`, which ends only the wait.

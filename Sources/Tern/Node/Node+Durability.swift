@@ -5,11 +5,14 @@ internal import TernNode
 
 extension Node {
   /// How durable a write must be before the call returns.
+  ///
+  /// By default, a write in a cluster returns when it is committed, and a write on a single node when it is applied.
+  /// With `appendfsync always`, the write is also synced to disk by then.
   public enum Durability: Hashable, Sendable {
     /// The call returns as soon as the write is applied. As with Redis, a failover can lose the write.
     case async
     /// The call returns when a quorum of the members holds the write (`tern-durability quorum`), so that it survives
-    /// any failover.
+    /// any failover. A single node refuses the call.
     case quorum
     /// The call returns when the write is on disk, in the append-only file of the node that applied it. In a cluster
     /// with a quorum, the quorum must hold the write as well. With `appendfsync everysec`, this takes up to two
@@ -26,6 +29,9 @@ extension Node {
 
   /// Runs `body` as one transaction, on the caller's thread, and returns when its changes are as durable as
   /// `durability` requires.
+  ///
+  /// Use `keyspace.with(durability:).transaction { … }` instead. It also works on a follower, and is applied once
+  /// through a failover. Its closure may run again, so the closure must have no side effects.
   ///
   /// - Parameter durability: ``Durability/quorum`` needs a node that leads a quorum. ``Durability/disk`` needs a node
   ///   with an append-only file.
@@ -44,6 +50,9 @@ extension Node {
   /// Runs `body` as one transaction, waits for `durability`, and returns the result with a token for the log's position
   /// after the write. A read with ``ReadConsistency/after(_:)`` and that token sees the write on any node of the
   /// cluster. The errors are those of ``write(database:durability:fileID:line:_:)``.
+  ///
+  /// Use the calls of a ``TernKeyspace`` instead, whose reads see all writes that have returned. If you still need a
+  /// token, make the calls within `ConsistencyToken.ofWrites { … }`.
   @available(
     *, deprecated, message: "use transaction(durability:), within ConsistencyToken.ofWrites if you need the token"
   )
@@ -81,6 +90,9 @@ extension Node {
   /// requires. With a quorum, no failover can undo them then. In contrast, ``read(database:fileID:line:_:)`` is local:
   /// on a leader it may see writes that are not acknowledged yet, and on a follower it may be out of date.
   /// ``read(_:within:database:fileID:line:_:)`` works on followers too.
+  ///
+  /// Use `keyspace.read { … }` instead, which also works on a follower. In place of `.async`, give the
+  /// keyspace the consistency ``ReadConsistency/local``.
   ///
   /// - Throws: the errors of ``read(database:fileID:line:_:)``; ``TernError/Code/refused`` if this node does not lead a
   ///   quorum; ``TernError/Code/outcomeUnknown`` if no quorum has confirmed in time that this node still leads.

@@ -6,7 +6,8 @@ internal import TernQuorum
 extension Node {
   /// One instance of the cluster, as this node sees it.
   public struct Member: Hashable, Sendable {
-    /// The member's id. It is stored in the member's directory, or is the member's entry in a fixed list of members.
+    /// The member's id. It is stored in the member's directory, so the member's address may change. A copy of a running
+    /// member's directory gets a new id. With a fixed list of members, the id is the member's entry in that list.
     public let id: String
     /// The member's latest known address, or nil if none is known.
     public let endpoint: Configuration.Endpoint?
@@ -28,9 +29,15 @@ extension Node {
     public let tolerance: Int?
     /// Whether this instance has caught up, for a readiness probe. It is also ready while it waits for the other
     /// instances to start, unless it has started empty and knows of a cluster with data.
+    ///
+    /// A lone instance is ready because some platforms start the second instance only after the first is ready. An
+    /// instance that is cut off or has lost the majority is not ready. The failure of one of three voters does not make
+    /// the other two unready.
+    ///
+    /// While a long script or closure runs, readiness stays as it was before, for as long as ``Node/isAlive`` is true.
     public let isReady: Bool
     /// Whether a deployment may now stop another instance and discard that instance's directory. Unlike ``isReady``,
-    /// this requires a working cluster.
+    /// this requires a working cluster. It first becomes true only when all voters work and can reach this instance.
     public let isStrictlyReady: Bool
     /// The report as lines of text: the overall result first, and then one line for each finding.
     public let lines: [String]
@@ -49,6 +56,23 @@ extension Node {
   /// The property does not wait for a long script or closure. It returns the state from just before the script or
   /// closure began. On the first call, or once ``isAlive`` has become false, a node that is busy in this way counts as
   /// not ready.
+  ///
+  /// Each instance checks the following, and the report lists what it finds:
+  ///
+  /// - A new connection to each voter, every five seconds. The check fails if a password, a right, a certificate or a
+  ///   firewall would keep the instance from following that voter.
+  /// - Its directory. The check fails if the directory, the file of election promises or the log's manifest is gone, or
+  ///   if the disk is read-only, full or unresponsive.
+  /// - Its limits if it became the leader. The check fails if `min-replicas-to-write` would stop writes, or if
+  ///   `maxmemory` would refuse writes or evict keys that the present leader keeps.
+  /// - The memory of its machine or container. The check fails if the data take more than 75 % of it, or the process
+  ///   more than 90 %.
+  /// - Its collections. The check fails if the instance cannot read a record, a final version, or a version that
+  ///   another instance stores. It also fails if the instance lacks a type with references that another instance has.
+  ///
+  /// The report also lists settings that differ between instances and matter after a failover: limits, timeouts,
+  /// persistence, notifications, modules, the users' rights, and whether there is a backup or a mirror. The passwords
+  /// of your clients are not compared.
   ///
   /// - Throws: ``TernError/Code/reentrant``, ``TernError/Code/notRunning``.
   public var health: Health {
@@ -162,7 +186,9 @@ extension Node {
   }
 
   /// Makes this node the leader and the only member, after the majority of its cluster is lost for good. Acknowledged
-  /// writes that only the others had are lost. See <doc:Durability>.
+  /// writes that only the others had are lost. See <doc:Clusters>.
+  ///
+  /// An empty instance refuses the call while it can reach an instance that has data.
   ///
   /// - Throws: the errors of ``recoveryReport()``.
   public func recoverAlone() async throws {

@@ -7,6 +7,9 @@ extension Node {
   /// reads a snapshot, computes asynchronously, and writes only if none of the watched keys has changed, as with
   /// Redis's `WATCH`. Otherwise it starts again.
   ///
+  /// The call works on every instance of a cluster. An error of `compute` needs the leader's confirmation that the
+  /// watched keys were up to date. Without a leader, the call throws ``TernError/Code/stale`` instead of that error.
+  ///
   /// ```swift
   /// let order = try await node.optimistic(watching: ["stock:\(item)"]) { snapshot in
   ///   try await price(item, snapshot.get("stock:\(item)", as: Int.self) ?? 0)

@@ -5,7 +5,7 @@
   internal import Tracing
 #endif
 
-/// Spans for requests to other nodes, with the package trait `Tracing`. Documented in <doc:Operating>.
+/// Spans for requests to other nodes, with the package trait `Tracing`. Documented in <doc:Metrics>.
 extension Node {
   /// One attempt to run something on the leader.
   func withForwardSpan<Value>(

@@ -233,8 +233,11 @@ public final class Node: Service, Sendable {
   /// tasks begin to end. Reads and writes keep working until ``stop()``. The call returns at once, and cannot be
   /// undone.
   ///
-  /// ``run()`` calls this on SIGTERM. Call it yourself if something else ends the program, but not inside a C signal
-  /// handler.
+  /// The default setting `tern-keep-seat no` takes effect only if this method runs before ``stop()``. Until the stop, a
+  /// node that persists only snapshots saves one every five seconds.
+  ///
+  /// ``run()`` calls this method on SIGTERM, as in a `ServiceGroup`. If another signal or a handler of your own ends
+  /// the program, call it yourself before ``stop()``, but not inside a C signal handler.
   public func prepareToStop() {
     host.soon { [clock = host.clock] in $0.beginLeaving(now: clock.wallMilliseconds()) }
     ending.notice.give(since: clock.uptime)
@@ -244,6 +247,9 @@ public final class Node: Service, Sendable {
   /// persistence settings, and closes everything. Blocks until that is done, and so does a second call. Inside a
   /// closure of the node it returns at once, and the node stops after the closure. Without ``prepareToStop()``, the
   /// cluster expects the node to restart with the same directory, as with `tern-keep-seat yes`.
+  ///
+  /// The leader of a quorum first hands over its leadership. It prefers a successor about which the doctor has no
+  /// finding.
   ///
   /// Writes that were already sent get their answer, or throw ``TernError/Code/outcomeUnknown`` if no leader gives it
   /// within four seconds. All other calls throw ``TernError/Code/notRunning``.

@@ -7,7 +7,7 @@ internal import TernNode
   internal import Metrics
 #endif
 
-/// The figures of INFO under dotted names, for swift-metrics. Documented in <doc:Operating>.
+/// The figures of INFO under dotted names, for swift-metrics. Documented in <doc:Metrics>.
 enum NodeMetrics {
   /// The metric's name, and INFO's field.
   static let list: [(name: String, field: String)] = [

@@ -57,6 +57,10 @@ extension Node {
 
   /// A stream that yields the node's current role, and then the new role after each change. It ends when the node
   /// stops.
+  ///
+  /// You can use it to run a task only while this node leads: start the task when the node becomes the leader, and
+  /// cancel it at the next change. Do this only if an overlap does no harm. A leader that was cut off learns late that
+  /// it was replaced, so for a moment two instances can both run the task.
   public var roles: AsyncStream<Role> {
     let topologies = self.topologies
     return AsyncStream(bufferingPolicy: .bufferingNewest(16)) { continuation in

@@ -8,6 +8,8 @@ internal import TernNode
 ///
 /// The time that a call runs is kept apart from the time that it waits. Otherwise the many victims of one slow closure
 /// would outrank it.
+///
+/// Commands that wait for elements, subscriptions, snapshots and change feeds are counted without their time.
 package final class CallProfile: Sendable {
   /// Shorter runs never reach the slow log, whose threshold can only be read under the node's lock.
   static var slowNanosecondsMin: Int { 1_000_000 }

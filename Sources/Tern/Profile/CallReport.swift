@@ -51,7 +51,8 @@ struct CallSiteFigures: Sendable {
 
   private var rank: (Int, Int) { (finding?.advice == nil ? 0 : 1, self[.decoded]) }
 
-  /// Whether conflicts make this call site's closure run again so often that a `Procedure` would be much faster.
+  /// Whether conflicts make this call site's closure run again so often that a `Procedure` would be much faster. That
+  /// takes at least 50 reruns, which must be at least a quarter of the calls.
   private var needsProcedure: Bool {
     let kind: Substring = call.prefix { $0 != " " }
     let canConflict: Bool = kind == "\(CallKind.transaction)" || kind == "\(CallKind.update)"

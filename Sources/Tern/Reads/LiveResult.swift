@@ -7,6 +7,9 @@
 ///
 /// Nothing is buffered: the closure runs when the consumer asks for the next result, so a slow consumer skips to the
 /// latest state.
+///
+/// The closures run on threads of their own, one for each processor, so they do not delay your tasks. They share that
+/// time fairly, so a cheap closure stays prompt beside many expensive ones.
 public struct LiveResult<Value: Sendable>: AsyncSequence, Sendable {
   /// The sequence throws the closure's errors and `CancellationError`. It also throws ``TernError/Code/moved`` after a
   /// mirror's switch, and ``TernError/Code/stale`` if the first result needs a leader and none is available.

@@ -5,6 +5,14 @@ internal import TernNode
 
 /// Drives the reads of a real `Node`: it carries out the steps of each `ReadCall` with the node's lock, clock and
 /// connections. It has no mutable state of its own, so any thread may use it.
+///
+/// A read usually finds a published snapshot. It takes the node's lock for a moment in these cases:
+///
+/// - The instance has paused its snapshots, because they make writes copy memory. It pauses them before the first read,
+///   after many writes without a read, after a long string was copied, and while events for missed keys are on.
+/// - The read is not `local`, and meets a key that has expired but has not been removed yet.
+/// - The leader's lease has run out, or an earlier write of this instance has an unknown outcome.
+/// - The read belongs to an observer.
 final class NodeReads: ReadHost {
   let context: ReadContext
   let questions: SnapshotQuestions

@@ -1,6 +1,9 @@
 internal import TernNode
 
 /// How up to date the data of a read must be. See ``Node/read(_:within:database:fileID:line:_:)``.
+///
+/// A ``TernKeyspace`` reads with ``ReadConsistency/leader`` by default. So on a keyspace, `get(7)` and `read { … }`
+/// replace the forms `get(7, .leader)` of a ``RecordCollection`` and `read(.leader) { … }` of a node.
 public enum ReadConsistency: Hashable, Sendable {
   /// Reads whatever data this node has now, without contacting another node, like
   /// ``Node/read(database:fileID:line:_:)``. On a follower the data may be arbitrarily old. On a leader they may
@@ -12,6 +15,9 @@ public enum ReadConsistency: Hashable, Sendable {
   /// A linearizable read. It includes every write that was acknowledged before the read began, and, with
   /// `tern-durability quorum`, nothing that a failover can undo. A follower without a read lease asks the leader first.
   /// Without a quorum, a primary that has been replaced but does not know it yet can return outdated data.
+  ///
+  /// An error of a read closure also needs the leader's confirmation. Without a leader, the call throws
+  /// ``TernError/Code/stale`` instead of that error.
   case leader
   /// Includes every write up to a ``ConsistencyToken``, for example to read your own writes, and may include writes
   /// that are not acknowledged yet. The node waits until it has those writes, and normally sends no request.

@@ -18,7 +18,16 @@ internal import TernTLS
 ///
 /// The keys of one command or one transaction must be in one slot: give them the same hash tag
 /// (``Namespace/tagged(_:)``). Unlike a cluster of Tern with a quorum, a cluster of Redis can lose an acknowledged
-/// write in a failover. A transaction's closure runs in this process, on copies of its keys. See <doc:Growing>.
+/// write in a failover. A transaction's closure runs in this process, on copies of its keys. See <doc:OnRedisCluster>.
+///
+/// The client reads the servers' eviction policy when it connects and then once a minute, and logs a warning if a
+/// server may evict keys. Counts then read their records instead of the index. If an index is evicted or deleted, the
+/// next query notices that, searches the keys of all shards, and fills the index again before it answers.
+///
+/// Under an `allkeys-` policy, a write that must reserve a unique value in another slot throws
+/// ``TernError/Code/configuration``, because the reservation could be evicted. A partitioned record with an id of your
+/// own has such a reservation, which also leads `get` to the record. If `get` finds no reservation under that policy,
+/// it asks all buckets. An evicted id can be given out again.
 public final class RedisClusterKeyspace: KeyspaceLeading {
   /// Where commands that only read are sent.
   public enum Reads: Hashable, Sendable {

@@ -3,6 +3,14 @@ package import TernEngine
 
 /// How a node reacts to calls that a Valkey or Redis Cluster could not run. Above all, such a cluster requires that
 /// keys that are used together are in one hash slot. See <doc:Growing>.
+///
+/// The check reports these obstacles:
+///
+/// - closures, scripts and commands that use several slots, such as a query that names no partition, or `keys`, `count`
+///   and `removeAll()`
+/// - synchronous reads of a collection, subqueries outside of a transaction, and searches by words or vectors
+/// - references between partitions, or from or to a type without a partition key
+/// - record ids with a hash tag, unless the type has a partition key
 public enum SlotCheck: String, Hashable, Sendable {
   /// Nothing is checked, so any keys can be used together.
   case off

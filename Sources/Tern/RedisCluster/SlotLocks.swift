@@ -6,6 +6,9 @@ internal import TernSharding
 ///
 /// Tasks leave the program's pool before they wait here. A transaction is also correct without the slot's lock, so it
 /// loses the lock if its task is late. All waiters are then woken, and queue again as they arrive.
+///
+/// A transaction that has to wait continues on a thread of Tern, still isolated to its actor. Its task is *late* if it
+/// waits for that actor or for a thread for about 50 ms.
 final class SlotLocks: Sendable {
   /// The outcome is false if it was withdrawn.
   private typealias Waiter = (holder: SlotLockHolder, wake: FirstOutcome<Bool>)

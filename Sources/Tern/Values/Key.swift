@@ -63,7 +63,7 @@ public struct Namespace: Hashable, Sendable {
   }
 
   /// A namespace within this one whose keys share a slot of a Valkey or Redis Cluster, and so can be used together
-  /// there (<doc:Growing>): `Namespace("cart").tagged("user:7")["items"]` is `cart:{user:7}:items`.
+  /// there (<doc:OnRedisCluster>): `Namespace("cart").tagged("user:7")["items"]` is `cart:{user:7}:items`.
   ///
   /// - Parameter tag: stands for what belongs together, such as a user. It must not be empty. In a key with several
   ///   tags, only the first tag decides the slot.

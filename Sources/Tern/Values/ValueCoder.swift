@@ -18,6 +18,9 @@ public protocol ValueCoder: Sendable {
 /// A `Date` reads back equal, except that those within 97 days of 1 January 2001 are rounded to nanoseconds. Values
 /// nest at most 512 levels deep.
 ///
+/// If an object names a field twice, this coder reads one of the two values, and not always the one that `JSONDecoder`
+/// would read.
+///
 /// An update keeps the stored fields that its type does not know. In an array, they stay with the element that is
 /// unchanged, or else has the same `id`. A changed element without an `id` keeps them only if the array keeps its
 /// length and the element its position.

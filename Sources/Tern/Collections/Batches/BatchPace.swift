@@ -7,8 +7,8 @@ internal import TernNode
 /// delays another write up to three times: in its rehearsal, on the leader, and on a follower. So it gets a small share
 /// of the time that a write waits for its commit anyway.
 ///
-/// Pauses only serve other writers. These show in the engine's count of changes, on any instance, as more than the
-/// batches explain.
+/// Pauses only serve other writers, so a run pauses only while others write. Their writes show in the engine's count of
+/// changes, on any instance, as more changes than the batches explain.
 struct BatchPace {
   /// Bounds the memory of an import, and a batch in virtual time.
   static let recordsMax: Int = 256

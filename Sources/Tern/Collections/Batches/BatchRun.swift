@@ -24,7 +24,7 @@ protocol BatchSource {
 /// while the mark moves, because repeated conflicts would make the leader pause all writers.
 struct BatchRun {
   private static let pollInterval: Duration = .milliseconds(100)
-  /// An instance takes over after this many polls without progress.
+  /// A waiting instance takes over after this many polls without progress, which is two seconds.
   private static let idlePollsMax: Int = 20
 
   private let backend: Backend

@@ -18,7 +18,7 @@ extension KeyspaceLeading {
 extension KeyspaceTransacting {
   /// Runs a closure as one transaction, once for the cluster. The name is stored with the changes and never expires, so
   /// every instance can call this at every start. A closure that has thrown runs again. For many records, see
-  /// <doc:Transactions#Migrations>.
+  /// <doc:LargeChanges#Migrations>.
   ///
   /// - Returns: whether this call has applied the closure.
   /// - Throws: the errors of ``transaction(database:within:durability:fileID:line:_:)``;

@@ -1,6 +1,6 @@
 extension RecordCollection {
   /// Adds records in short transactions, so that other calls can run in between. It holds at most 256 records at a
-  /// time. See <doc:Transactions#Large-changes>.
+  /// time. See <doc:LargeChanges>.
   ///
   /// - Parameter migration: a name under which the progress is stored with each batch. A call with that name, on any
   ///   instance, skips the records that were inserted, so it needs the same input in the same order. It inserts nothing
@@ -26,7 +26,7 @@ extension RecordCollection {
   }
 
   /// Adds the records of an `AsyncSequence` in short transactions, and returns their number. A batch waits until 256
-  /// elements have arrived, or the sequence has ended. See <doc:Transactions#Large-changes>.
+  /// elements have arrived, or the sequence has ended. See <doc:LargeChanges>.
   @discardableResult
   public nonisolated(nonsending) func insertInBatches<Input: AsyncSequence>(
     _ records: Input, expiresIn lifetime: Duration? = nil, migration: String? = nil,
@@ -41,7 +41,7 @@ extension RecordCollection {
 
   /// Adds a record with a new id for each row, in short transactions, and returns the number of records. Rows have no
   /// ids to compare, so a migration that continues cannot notice that their order has changed. See
-  /// <doc:Transactions#Large-changes>.
+  /// <doc:LargeChanges>.
   ///
   /// - Parameter make: runs under the node's lock, and may be called several times for a row, so it must have no side
   ///   effects.
@@ -61,7 +61,7 @@ extension RecordCollection {
 
   /// Adds a record with a new id for each row of an `AsyncSequence`, in short transactions, and returns the number of
   /// records. A batch waits until 256 elements have arrived, or the sequence has ended. See
-  /// <doc:Transactions#Large-changes>.
+  /// <doc:LargeChanges>.
   ///
   /// - Parameter make: may be called several times for a row, so it must have no side effects.
   @discardableResult

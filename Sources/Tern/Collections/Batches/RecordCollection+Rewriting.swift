@@ -4,7 +4,7 @@ internal import TernIndex
 extension RecordCollection {
   /// Stores the records of older versions in the present form, and returns how many there were. Afterwards their
   /// migrations can be deleted, unless an old instance still writes. It works in short transactions
-  /// (<doc:Transactions#Large-changes>), so it can run in a task beside the service, and can be called again after an
+  /// (<doc:LargeChanges>), so it can run in a task beside the service, and can be called again after an
   /// error. On a Redis Cluster, it updates one record after the other.
   ///
   /// - Throws: the errors of ``RecordSelection/page(_:after:_:)`` and ``update(_:_:)``; `CancellationError`;

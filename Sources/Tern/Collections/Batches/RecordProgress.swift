@@ -1,4 +1,4 @@
-/// How far a change in batches has come. See <doc:Transactions#Large-changes>.
+/// How far a change in batches has come. See <doc:LargeChanges>.
 public struct RecordProgress: Hashable, Sendable {
   /// A closure that receives the progress after each commit, without the node's lock. The next batch waits until the
   /// closure returns, and an error that it throws ends the call.

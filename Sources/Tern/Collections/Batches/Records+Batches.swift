@@ -8,7 +8,7 @@
 
 extension RecordSelecting {
   /// Changes the matching records in short transactions, so that other calls can run in between. See
-  /// <doc:Transactions#Large-changes>.
+  /// <doc:LargeChanges>.
   ///
   /// The call visits the records by id, whatever the query's order, and checks the condition again in each transaction.
   /// A record that matches from the start until the call reaches it is changed exactly once. A record that is inserted

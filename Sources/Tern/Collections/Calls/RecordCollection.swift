@@ -14,7 +14,7 @@ extension KeyspaceTransacting {
 extension KeyspaceLeading {
   /// The records of a type, with this leader's durability and time limit: see ``KeyspaceTransacting/collection(_:)``.
   /// On a ``RedisClusterKeyspace`` the records are spread over all shards, and reads need a ``ReadConsistency``: see
-  /// <doc:Growing>.
+  /// <doc:OnRedisCluster>.
   public func collection<Value: Record>(_ type: Value.Type) -> RecordCollection<Value> {
     RecordCollection(Backend(self))
   }
@@ -22,7 +22,8 @@ extension KeyspaceLeading {
 
 /// The records of one ``Record`` type, on any instance of a cluster. See <doc:Collections>.
 ///
-/// New code should use ``TernRecords`` instead, whose reads are up to date on every instance of a cluster by default.
+/// New code should use ``TernRecords`` instead. It has the same awaited writes, and its reads are up to date on every
+/// instance of a cluster by default.
 ///
 /// Writes go to the leader, and return when they are durable and this instance shows them. Reads without a
 /// ``ReadConsistency`` are ``ReadConsistency/local``: they run on the caller's thread, and use no network.

@@ -287,6 +287,8 @@ extension Writer {
   /// Stores a changed record. Unlike `upsert`, it keeps the lifetime and the fields that this type does not know, and
   /// never adds a record.
   ///
+  /// Read the record in the same closure. Otherwise you overwrite the changes that others have made since you read it.
+  ///
   /// - Throws: ``TernError/Code/notFound`` if no record has its id; the errors of ``RecordCollection/update(_:_:)``.
   public borrowing func update<Value: Record>(_ record: Value) throws {
     guard try update(Value.self, id: record.id, { $0 = record }) == nil else { return }

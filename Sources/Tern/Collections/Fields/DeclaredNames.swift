@@ -11,6 +11,9 @@ extension RecordIndex {
   /// warning if it finds none, as in a stripped program or for a subscript. With a name, such a field keeps its cursors
   /// and its stored indexes across deploys, and has that name in errors, in the console and for `RECORDS`.
   ///
+  /// Without a name, each deploy counts as a change of such a field, and `RECORDS` calls the field `computed1`.
+  /// `folded` needs no name.
+  ///
   /// Give one name for each field, without spaces, commas or brackets. Otherwise the collection's calls throw
   /// ``TernError/Code/configuration``.
   public func named(_ names: String...) -> RecordIndex {

@@ -7,6 +7,11 @@ internal import TernSharding
 /// A key path has the address of a getter where a property is computed or wrapped, so the name comes from the program's
 /// symbols, or from the declaration. A field without a name only equals itself in the same build.
 ///
+/// The name of a computed `id`, or of a key path through a protocol, is missing in a stripped program. An optimized
+/// build can also lack it if the `id` comes from a protocol's extension, if the requirement is not the path's first
+/// part, or if two protocols have properties of the same type at the same position. If a release of Swift changes the
+/// layout of key paths, every computed property lacks its name.
+///
 /// Evaluating the field on made-up records would also reveal a changed getter. But the program's code may trap on
 /// values that it never stores.
 final class FieldIdentity: Sendable {

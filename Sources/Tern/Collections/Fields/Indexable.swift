@@ -24,6 +24,10 @@ public protocol IndexField: Sendable {
 /// sorts by its raw value. If it is `Comparable` and `CaseIterable`, it sorts by its `<`. Without `CaseIterable`, a
 /// query that depends on its order throws ``TernError/Code/invalidQuery`` once two values have shown that `<` differs
 /// from the order of the raw values.
+///
+/// In a condition of the command `RECORDS`, write a `UUID` in upper or lower case, a `URL` as the whole address, and a
+/// ``PairID`` as in its key: `7,12`. Write a value of your own type as its raw value, or as JSON. `RECORDS SCAN`
+/// compares a field whose type is not `Indexable` as the text of its JSON.
 public protocol Indexable: IndexField {
   /// Appends the parts that values are compared by, the most significant first. All values of a type must append the
   /// same types.
@@ -215,7 +219,13 @@ extension URL: Indexable {
 /// rawValue: Int }`.
 ///
 /// Strings that are equal in Swift are the same id. A new record's id is stored with composed characters (Unicode's
-/// normalization form C).
+/// normalization form C), which Redis clients should use, too.
+///
+/// If a Redis client or an older release has stored a record under another spelling, the record keeps that spelling,
+/// which always finds it. Equal strings find the record once the process has indexed it, for up to 250,000 such ids. On
+/// a Redis Cluster, that may never happen. If the record is not found, an insert can add a second record with an equal
+/// id, as a Redis client always can. ``TernRecords/problems()`` lists records with equal ids. To correct the spelling,
+/// delete the record and insert it again from Swift.
 public protocol RecordID: Indexable, Hashable {
   /// How the id is written in a key.
   @_documentation(visibility: internal)

@@ -1,13 +1,14 @@
 internal import TernIndex
 
-/// An id of two fields, for a record that links two others. See <doc:Collections#Link-many-to-many>.
+/// An id of two fields, for a record that links two others. See <doc:Queries#Link-many-to-many>.
 ///
 /// ```swift
 /// var id: PairID<Int, Int> { PairID(member, project) }
 /// ```
 ///
 /// The key has both parts with a comma between them: `star:7,12`. Together they may have 250 bytes. Pairs sort as this
-/// text, so to find or sort records by one part, index its field. A part can itself be a pair.
+/// text, so to find or sort records by one part, index its field. A condition such as `<` on a pair throws. A part can
+/// itself be a pair.
 public struct PairID<First: RecordID, Second: RecordID>: RecordID, CustomStringConvertible {
   /// The part before the comma.
   public let first: First

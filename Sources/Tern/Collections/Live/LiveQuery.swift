@@ -11,6 +11,9 @@
 /// whole result.
 ///
 /// Nothing is buffered: a slow consumer gets the latest result, with the changes since the last result that it saw.
+///
+/// Equal live queries from one line of your program run once for all of their consumers, unless their condition has a
+/// closure or a subquery.
 public struct LiveQuery<Value: Record>: AsyncSequence, Sendable {
   /// A result, and how it differs from the previous one.
   public struct Update: RandomAccessCollection, Sendable {

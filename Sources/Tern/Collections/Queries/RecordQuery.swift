@@ -65,8 +65,15 @@ public struct RecordPage<Value: Record>: RandomAccessCollection, Sendable {
 
 /// Marks the end of a page by the values of its last record. The next page therefore neither repeats nor skips a record
 /// whose sorted fields stay the same, whatever else changes. A cursor is valid on every instance, and does not expire.
-/// Its ``description`` can be part of a URL; it is not encrypted. After a deploy has changed the sorted fields, a query
-/// with an older cursor throws ``TernError/Code/invalidQuery``.
+/// Its ``description`` can be part of a URL; it is not encrypted.
+///
+/// A sorted field is identified by its property's name, its type, and the sort order of its enum's cases. After a
+/// deploy has changed one of these, a query with an older cursor throws ``TernError/Code/invalidQuery``. Begin at the
+/// first page then.
+///
+/// A new version of the record type, or new code in a computed property, can also change the sorted values. After such
+/// a change, a cursor continues only if the last record of its page still exists and has the same sorted values. A
+/// cursor that sorts by a read-only computed property never continues in another version of the type.
 public struct RecordCursor: Hashable, Sendable, Codable, LosslessStringConvertible {
   /// Two bytes that identify the order, the sort key, and a `CursorSeal`.
   let bytes: [UInt8]

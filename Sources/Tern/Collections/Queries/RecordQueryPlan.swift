@@ -1,6 +1,25 @@
 internal import TernIndex
 
 /// Describes how a query finds its records. ``RecordSelection/explain(limit:)`` returns one.
+///
+/// These examples show how many index entries a query reads:
+///
+/// - For the newest articles of 500 authors, with the index `(author, created)`: one entry for each author, and all
+///   entries up to the end of the page.
+/// - For one author's newest articles with a tag, with the indexes `(author, created)` and `(tags, created)`: entries
+///   from both indexes in turn, until the page is full. A total reads the whole shorter range.
+/// - For distinct values, counts by value or a field's sum, with an index that has the condition's fields followed by
+///   that field: a few entries for each different value.
+///
+/// If all fields of a query are indexed, the query decodes only the records that it returns. But an index cannot give
+/// back every value, so the query also decodes these records:
+///
+/// - one for each different `URL`, ``PairID`` or value of your own type, such as an enum, if the query needs that value
+///   or a later field of the same index
+/// - each record with an empty array, for a field that is only indexed together with that array
+/// - one for a minimum or a maximum
+/// - each record whose values in an index exceed 1024 bytes
+/// - a sample of the records, if the query uses a computed property
 public struct RecordQueryPlan: Hashable, Sendable, CustomStringConvertible {
   /// The indexes that the query reads, each written as `(owner, opened)`. Every collection has the index `(id)`.
   public let indexes: [String]

@@ -10,6 +10,9 @@ internal import TernSharding
 #endif
 
 /// What the removal of a record does to the records that refer to it.
+///
+/// The leader also applies these rules if you remove a record by its key with `leader.delete(key)`. Its references also
+/// hold for a plain `set` or `delete` of a record's key in a follower's transaction.
 public struct RecordRemovalRule: Hashable, Sendable {
   enum Action { case restrict, cascade, setNull }
 
@@ -31,6 +34,9 @@ extension Record {
   /// The rule holds for writes from Swift, if the writing instance or the leader has declared this type's collection.
   /// It does not apply to a record that expires. A Redis client's `SET` and `DEL` obey it only with
   /// `tern-record-rules yes`.
+  ///
+  /// Expiry, and Redis clients without that setting, can therefore leave references to missing records.
+  /// ``TernRecords/problems()`` lists them.
   public static func reference<Target: Record>(
     _ field: KeyPath<Self, Target.ID>, to target: Target.Type, onDelete rule: RecordRemovalRule = .restrict
   ) -> RecordIndex<Self> {
@@ -42,6 +48,9 @@ extension Record {
   /// The rule holds for writes from Swift, if the writing instance or the leader has declared this type's collection.
   /// It does not apply to a record that expires. A Redis client's `SET` and `DEL` obey it only with
   /// `tern-record-rules yes`.
+  ///
+  /// Expiry, and Redis clients without that setting, can therefore leave references to missing records.
+  /// ``TernRecords/problems()`` lists them.
   public static func reference<Target: Record>(
     _ field: KeyPath<Self, Target.ID?>, to target: Target.Type, onDelete rule: RecordRemovalRule = .restrict
   ) -> RecordIndex<Self> {

@@ -3,6 +3,8 @@ internal import TernIndex
 internal import TernSharding
 
 /// The rules of a `RecordSchema` of any type, applied to records that are stored already.
+///
+/// An instance checks the records that its program writes against its own types, which may be newer than the leader's.
 protocol RuledSchema: NamedSchema {
   var hasRules: Bool { get }
 

@@ -3,7 +3,7 @@ internal import TernIndex
 internal import TernSharding
 
 /// The records, keys, jobs and locks of one tenant, owner or item. They share a slot of a Redis Cluster, so one
-/// transaction can change them together there, too. See <doc:Growing>.
+/// transaction can change them together there, too. See <doc:OnRedisCluster>.
 ///
 /// ```swift
 /// struct Order: Record {
@@ -15,6 +15,9 @@ internal import TernSharding
 /// ```swift
 /// let stock = Partition("pen")["stock"]
 /// ```
+///
+/// If the tenants themselves are records, give their type the index `partition(\.id)`. The id of a `transaction(once:)`
+/// is stored as a key, so take that id from the partition too: `Partition("pen")["payment:7"]`.
 public struct Partition: Hashable, Sendable {
   package let bucket: Int
   private let prefix: [UInt8]

@@ -10,6 +10,9 @@ internal import TernIndex
 ///
 /// A slot has one buffer, which it reuses. Following several references would take as long as decoding, since the
 /// memory is seldom cached.
+///
+/// The slots hold up to 512 records of 2 KB, and two of them may be longer. Their memory does not count towards
+/// `maxmemory`. The index decodes a record again if no slot holds it.
 final class RecentRecords: @unchecked Sendable {
   private struct Slot {
     var hash: Int = 0

@@ -24,7 +24,11 @@ public protocol Record: Codable, Sendable, _CheckedRecordDeclarations {
   static var indexes: [RecordIndex<Self>] { get }
 
   /// The name of the collection. The records' keys begin with this name and a colon. By default it is the type's name
-  /// in lower case, so set it before you rename the type. A node refuses a second type with the same default name.
+  /// in lower case, so set it before you rename the type. Also set it if two types share a name, because a node refuses
+  /// a second type with the same default name.
+  ///
+  /// A key that does not end in an id as Tern writes it is an ordinary key outside of the collection. With integer ids,
+  /// examples are `ticket:02` and `ticket:count`.
   static var collectionName: String { get }
 
   /// Whether `maxmemory-policy` may remove records, as from a cache. False by default.
@@ -44,6 +48,9 @@ extension Record {
 
   /// An index on one or several fields. It serves conditions on its first fields, and an order by the remaining ones.
   /// An array has an entry for each element.
+  ///
+  /// Types can share indexes and queries through a protocol. A key path to one of the protocol's requirements names the
+  /// same field as the key path to the type's own property.
   public static func index<each Field: IndexField>(_ fields: repeat KeyPath<Self, each Field>) -> RecordIndex<Self> {
     var all: [RecordField] = []
     for field in repeat each fields { all.append(RecordField(field)) }
@@ -53,6 +60,13 @@ extension Record {
   /// A unique index on one or several fields. It serves queries as ``index(_:)`` does, and a write from Swift fails
   /// with ``TernError/Code/duplicate`` if another record has the same values. Records with nil in one of the fields
   /// never conflict.
+  ///
+  /// Duplicates that predate the index, or that a Redis client writes without `tern-record-rules`, stay in the
+  /// collection. ``TernRecords/problems()`` lists them.
+  ///
+  /// The leader's unique indexes hold for all instances. An index that the leader lacks, as during a deploy, holds only
+  /// for the instances that declare it. If the leader is a server rather than your program, concurrent writes can get
+  /// past the index, and the log says so.
   public static func unique<each Field: IndexField>(_ fields: repeat KeyPath<Self, each Field>) -> RecordIndex<Self> {
     RecordIndex(fields: index(repeat each fields).fields, isUnique: true)
   }

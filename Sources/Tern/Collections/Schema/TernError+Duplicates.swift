@@ -11,6 +11,10 @@ extension TernError {
   /// `\User.login.folded`.
   ///
   /// A write that has several duplicates reports one of them.
+  ///
+  /// Tern cannot always find the name of a key path's property, as for a computed `id` in a stripped program. This
+  /// method and searches then identify the field by its values in recent or stored records. So they can mistake a field
+  /// without an index for an indexed field that has the same values.
   public func isDuplicate<Value: Record, each Field: IndexField>(
     of field: KeyPath<Value, some IndexField>, _ others: repeat KeyPath<Value, each Field>
   ) -> Bool {

@@ -25,7 +25,7 @@ final class RecordVersions: Sendable {
   /// The versions to which the type can convert, the newest first.
   private let older: [Int]
   let isReversible: Bool
-  /// Holds the final version.
+  /// The key that holds the final version, such as `tern:version:customer`.
   let key: Bytes
 
   init(_ type: (some Record).Type) {

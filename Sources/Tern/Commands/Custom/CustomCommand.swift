@@ -32,7 +32,8 @@ internal import TernEngine
 /// ``Node/Configuration/longestClosure`` is logged.
 public protocol CustomCommand<Output>: Codable, Sendable, _CheckedCommandDeclarations {
   /// The type of the command's result. Redis clients receive a `Bool` as 1 or 0; numbers, strings and ``Bytes`` as they
-  /// are; nil as null; an array as an array; and a structure as JSON.
+  /// are; nil as null; an array as an array; and a structure as JSON. A `Date` is a string of digits if a RESP3 double
+  /// would round it.
   associatedtype Output: Codable & Sendable
 
   /// The name by which Redis clients call the command. It must contain a dot, and is not case-sensitive. The default is

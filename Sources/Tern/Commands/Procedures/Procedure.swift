@@ -45,6 +45,9 @@ public struct Procedure<each Argument: Codable & Sendable, Output>: Sendable {
   /// Runs the procedure on the leader. The call returns when the changes are durable and visible on this instance. They
   /// are applied exactly once, even if the leader fails during the call.
   ///
+  /// If your own caller may repeat its request, give the call an id with `once:`, as for a transaction. If the leader's
+  /// version of the program returns an enum case that this version lacks, the call throws although it was applied.
+  ///
   /// - Throws: an error of the procedure, which has then changed nothing. A `Codable` error keeps its type, and any
   ///   other arrives as a ``TernError`` with its text. ``TernError/Code/unknownCommand``: the leader lacks the
   ///   procedure, or has it with other types. The other errors are those of a typed command.
@@ -61,8 +64,8 @@ public struct Procedure<each Argument: Codable & Sendable, Output>: Sendable {
   /// runs again.
   ///
   /// - Parameters:
-  ///   - id: identifies this procedure with these arguments. Reusing it with other arguments throws
-  ///     ``TernError/Code/other``.
+  ///   - id: identifies this procedure with these arguments, so use each id for only one call. Reusing it with other
+  ///     arguments throws ``TernError/Code/other``.
   ///   - lifetime: how long the result is kept, one hour by default. It is stored under a key of its own.
   /// - Throws: the same errors as a call without an id. After ``TernError/Code/outcomeUnknown``, call again.
   @discardableResult
@@ -86,6 +89,9 @@ extension Writer {
   /// Runs a procedure as part of this transaction. If the procedure throws, none of its changes are kept, even if you
   /// catch the error. If both the procedure and the enclosing transaction had already written, the whole transaction
   /// fails.
+  ///
+  /// So let the procedure make its checks before it writes. The procedure runs wherever this transaction runs, with
+  /// that instance's code and captured values, and not necessarily on the leader.
   @discardableResult
   public borrowing func run<each Argument, Output>(
     _ procedure: Procedure<repeat each Argument, Output>, _ arguments: repeat each Argument

@@ -4,6 +4,9 @@ internal import TernEngine
 /// closure in that queue is *rehearsed* on top of these values: it runs on the follower's data and is then undone.
 /// Calls that build on each other in this way form a *chain*.
 ///
+/// The entries of a chain commit in one round trip, but each call keeps its own actor, result and error. If an entry is
+/// not applied, the calls that have seen its values run again.
+///
 /// The values are only a prediction. Each value that the closure sees becomes a condition of its entry (see
 /// `Footprint.rebase`). So the leader needs no knowledge of the chain, and a predecessor that fails only causes a
 /// conflict. Conditions can only compare strings, such as records.

@@ -9,6 +9,10 @@ internal import TernEngine
 /// The stored value is the batch's number, a space, and the packed `Verdict` of each entry. The number alone means that
 /// the batch had a single entry, which was applied and has no reply. The key does not expire; `ReceiptSweeper` removes
 /// it.
+///
+/// Receipts are stored under `__tern:commit:…`, in the database that the batch writes to. They are never evicted, and
+/// do not depend on the time of day, so they survive a jump of the clock. Long results in them do not count towards
+/// `maxmemory`.
 struct Receipt {
   static let prefix: String = "__tern:commit:"
   /// The receipt lifetime that is sent because leaders of earlier releases require one. A century is long enough that

@@ -5,8 +5,8 @@ internal import TernEngine
 // remove them. So a missing receipt does not always mean that the batch was not applied.
 
 extension Receipt {
-  /// How many bytes at the end of the log are searched for a removed receipt. The limit keeps the search, which holds
-  /// the leader's lock, to a few milliseconds.
+  /// How many bytes at the end of the log are searched for a removed receipt: 4 MB. The limit keeps the search, which
+  /// holds the leader's lock, to a few milliseconds.
   private static let searchedBytesMax: Int64 = 4 << 20
 
   /// Looks in the log for the batch's decisions, when the receipt's key does not hold them. Returns an empty array if

@@ -10,6 +10,10 @@ internal import TernReplication
 ///
 /// A counter becomes *contested* when two instances have chosen the same id. While it is contested, each instance only
 /// takes ids from its own `IDClass`. Otherwise ids are consecutive.
+///
+/// Choosing an id locally saves a round trip. If another instance has taken the id first, the leader refuses it, and
+/// the closure runs once more. That is rare, except on a follower without a read lease, and for records with a
+/// partition key.
 final class IDChooser: Sendable {
   private struct Counter {
     /// The counter's value in this instance's data when an id was last chosen.

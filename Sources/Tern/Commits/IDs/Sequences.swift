@@ -10,6 +10,8 @@ internal import TernNode
 ///
 /// A failover can undo the write that granted ids, so granted ids are only valid in the leadership that granted them.
 /// The next leader checks them as if they had been guessed.
+///
+/// The counter of a collection is a key such as `tern:ids:ticket`.
 final class Sequences {
   /// The most counters whose skipped ids are tracked. At this limit, all skipped ids are forgotten.
   private static let countersMax: Int = 1024

@@ -10,6 +10,9 @@ internal import TernEngine
 ///
 /// A reservation cannot hold back clients' scripts or custom commands, because their keys are not known in advance. So
 /// after further conflicts, the leader *pauses* all other writers for the duration of one attempt.
+///
+/// An instance whose pool of threads is busy gives its reservation back. So other writes of the key do not wait for a
+/// call that must run again but has no thread.
 final class Reservations {
   /// Identifies the owner of a reservation: the sending process, and the claim name that its entries carry. The calls
   /// of one `ContendedKeyQueue` have the same claim name, so they share a reservation.

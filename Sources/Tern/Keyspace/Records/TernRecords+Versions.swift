@@ -16,6 +16,24 @@ extension TernRecords {
 extension TernRecords where Value: Versioned {
   /// Declares that the deploy of a ``Reversible`` type will not be rolled back, so all instances store the new form.
   ///
+  /// The call throws unless it knows that every member can read the version:
+  ///
+  /// | reason | remedy |
+  /// |---|---|
+  /// | A member declares the collection with an older version. | Finish the deploy. |
+  /// | A voter is down, or a member cannot be reached. | Start it, or remove it from the cluster. |
+  /// | A member runs a release of Tern that does not report its versions. | Upgrade it. |
+  /// | The instances use sentinels, plain replication or a Redis Cluster. | Check them yourself, and pass `force`. |
+  ///
+  /// A member that failed within the last few seconds may still count with the version that it last reported. The check
+  /// does not cover a stand-by that is down, or a replica that is not a member. A member reports at most 16 KB about
+  /// its collections, which is enough for about 700. Only its own doctor sees further collections, and finalizing them
+  /// needs `force`.
+  ///
+  /// An old instance that joins the cluster after this call is not ready, so a rollback stops at its first instance. A
+  /// backup restores the final version together with the records. In a new database, and after `FLUSHALL`, no version
+  /// is final.
+  ///
   /// - Parameters:
   ///   - version: the version that becomes final: the type's own, or an earlier one from which the type migrates. The
   ///     final version never decreases.

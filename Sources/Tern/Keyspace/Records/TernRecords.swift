@@ -6,6 +6,9 @@ extension TernKeyspace {
   ///
   /// The first call declares the type's indexes on this instance, so make it on every instance when the program starts.
   /// The node builds the indexes in short steps.
+  ///
+  /// The node also builds the indexes after a full sync or `SWAPDB`. During a build, awaited queries wait, and writes
+  /// go on. A build logs its progress after two seconds.
   public func records<Value: Record>(_ type: Value.Type) -> TernRecords<Value> {
     TernRecords(collection: RecordCollection(backend, refusal: refusal), consistency: consistency)
   }
@@ -63,6 +66,10 @@ public struct TernRecords<Value: Record>: TernSelecting {
 
   /// One error for each record that cannot be read, repeats a unique value, refers to a missing record, or has a stale
   /// index entry; a thousand at most. Each names its key. It takes time in proportion to the records.
+  ///
+  /// A stored record also counts as unreadable if it has NaN in an index, or exceeds the limits of its index entries
+  /// (<doc:Limits>). The list also has records with equal ids, and each key of the collection that holds no JSON object
+  /// at all. Queries leave such a key out.
   public func problems() async throws -> [TernError] {
     let schema: RecordSchema<Value> = collection.schema
     collection.obstacles?.note("problems()", of: schema.layout.name, advice: "remove the call")
@@ -73,7 +80,8 @@ public struct TernRecords<Value: Record>: TernSelecting {
 
   // MARK: writes by id
 
-  /// Adds a record. If its id is an integer, the ids that Tern assigns later are higher.
+  /// Adds a record. If its id is an integer, the ids that Tern assigns later are higher. That does not hold for an id
+  /// in the upper half of its type's positive range, or on a Redis Cluster.
   ///
   /// - Parameter lifetime: the time after which the record is removed, or nil to keep the record.
   /// - Throws: ``TernError/Code/duplicate`` if its id is taken, or its values in a unique index are.
@@ -89,7 +97,13 @@ public struct TernRecords<Value: Record>: TernSelecting {
   /// Adds a record with a new id, and returns it. Ids count up from 1, and may have gaps. An insert that begins after
   /// another has returned gets a higher id. With a partition key, that holds within each partition.
   ///
-  /// - Parameter make: gets the id. It may be called again with another id, so use only the id of the returned record.
+  /// An instance that inserts alone gets 1, 2, 3 and so on. While several instances insert at once, and for some
+  /// seconds afterwards, each skips the ids of the others, so expect more gaps. A transaction that takes many new ids
+  /// can leave larger gaps. `FLUSHALL` starts the sequence again.
+  ///
+  /// - Parameter make: gets the id. It is called again with another id if another instance has taken the id first, so
+  ///   use only the id of the returned record. On a follower without a read lease, a closure that takes new ids while
+  ///   others write runs twice.
   /// - Throws: errors of `make`, and those of an insert.
   @discardableResult @inlinable @inline(__always)
   public nonisolated(nonsending) func insert(
@@ -122,6 +136,9 @@ public struct TernRecords<Value: Record>: TernSelecting {
 
   /// Changes a record and returns it, or nil if there is none. The record keeps its lifetime, and the fields that this
   /// type does not know.
+  ///
+  /// A changed element of an array keeps its unknown fields only if it has an `id`, or if neither its position nor the
+  /// array's length changes.
   ///
   /// - Parameter change: runs again if another write has changed the record meanwhile, so it must have no side effects.
   /// - Throws: errors of `change`; ``TernError/Code/notConvertible`` if the key holds something other than such a

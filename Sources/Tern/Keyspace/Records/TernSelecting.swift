@@ -16,6 +16,9 @@ public protocol TernSelecting: Sendable {
 
 extension TernSelecting {
   /// The records, sorted by a field: see ``RecordQuery/order(by:_:)``.
+  ///
+  /// Records with equal values are sorted by their ids, in the direction of the last call. Without an order, records
+  /// come in the order of the index that serves the condition.
   @inlinable
   public func order(
     by field: KeyPath<Value, some Indexable>, _ direction: RecordOrder = .ascending
@@ -98,6 +101,9 @@ extension TernSelecting {
 
   /// Writes the matching records of one moment as lines of JSON, and returns their number: see <doc:ImportAndExport>.
   ///
+  /// The export reads a snapshot in small pages. Until it ends, the node keeps the old version of everything that is
+  /// overwritten, so do not let a slow client set its pace.
+  ///
   /// - Parameter write: is called repeatedly, each time with one or more whole lines in UTF-8.
   @discardableResult
   public nonisolated(nonsending) func exportJSONLines(
@@ -109,8 +115,15 @@ extension TernSelecting {
   // MARK: changes in batches
 
   /// Changes the matching records in short transactions, and returns their number: see
-  /// <doc:Transactions#Large-changes>. A record that matches from the start until the call reaches it is changed
+  /// <doc:LargeChanges>. A record that matches from the start until the call reaches it is changed
   /// exactly once.
+  ///
+  /// The call visits the records by id, whatever the query's order, and checks the condition again for each record. So
+  /// no record is changed twice, even if you change a field that the query uses. A record that is inserted or begins to
+  /// match meanwhile may be left out.
+  ///
+  /// A batch ends after 256 records or 4 ms, and has at least one record. The call pauses between batches only while
+  /// others are writing.
   ///
   /// - Parameters:
   ///   - migration: a name under which the progress is stored with each batch, so that a later call continues from the
@@ -129,6 +142,9 @@ extension TernSelecting {
 
   /// Removes the matching records in short transactions, by the rules of
   /// ``updateInBatches(migration:progress:fileID:line:_:)``.
+  ///
+  /// A record that is inserted or begins to match meanwhile may be left out. A record's cascading deletions belong to
+  /// its batch, however many they are. So if thousands of records refer to one record, delete them first.
   @discardableResult
   public nonisolated(nonsending) func deleteInBatches(
     migration: String? = nil, progress: RecordProgress.Handler = { _ in }, fileID: StaticString = #fileID,

@@ -48,6 +48,25 @@ public struct BackupLocation: Sendable {
   /// Returns the location of an rclone remote with a path, such as `s3:my-bucket/shop`. A `crypt` remote encrypts the
   /// backup. The node starts the program `rclone`, which must be in the `PATH`. See
   /// <doc:Backups#Object-stores-and-encryption>.
+  ///
+  /// The remote can be defined by environment variables, or in rclone's configuration file. Under load, expect four
+  /// requests a second to the store.
+  ///
+  /// The node starts rclone for each transfer, through `/bin/sh`, so your program may handle or ignore `SIGCHLD`. If it
+  /// does, a transfer needs that shell, and variables whose names have only letters, digits and underscores. Otherwise
+  /// the transfer fails. Objects pass through unencrypted temporary files that only the node's user can read. These
+  /// files are in the data directory, or in `TMPDIR` for a node without persistence.
+  ///
+  /// rclone gets only the variables that configure a remote. So an option for another use of rclone, such as
+  /// `RCLONE_EXCLUDE` or `RCLONE_DRY_RUN`, cannot hide the backup or stop its uploads. These variables are passed on:
+  ///
+  /// - rclone's configuration: `RCLONE_CONFIG`, `RCLONE_CONFIG_…` and `RCLONE_PASSWORD_COMMAND`
+  /// - the options of a kind of remote, such as `RCLONE_S3_REGION`, unless they select old or deleted files, as
+  ///   `RCLONE_S3_VERSION_AT` does
+  /// - the settings of connections, such as `RCLONE_CA_CERT`, `RCLONE_HEADER`, `HTTPS_PROXY` and `SSL_CERT_FILE`
+  /// - the credentials of clouds: `AWS_…`, `AZURE_…`, `GOOGLE_…`, `OS_…`, `OCI_…` and `SSH_AUTH_SOCK`
+  /// - `PATH`, `HOME`, `TMPDIR` and `XDG_…`
+  /// - the variables that `TERN_RCLONE_VARIABLES` names, as in `TERN_RCLONE_VARIABLES=VAULT_ADDR,RCLONE_BWLIMIT`
   public static func rclone(_ remote: String) -> BackupLocation { BackupLocation(path: "rclone:" + remote, store: nil) }
 
   /// Returns a location that keeps the backup in a store that your program implements.
@@ -89,6 +108,14 @@ public struct BackupLocation: Sendable {
 extension Node.Configuration {
   /// The settings of a continuous backup, which consists of snapshots and the log after them. Give all members of a
   /// cluster the same settings. See <doc:Backups>.
+  ///
+  /// About ten seconds after the last write, the backup becomes idle. It saves one more daily snapshot, and then
+  /// uploads nothing until the next write.
+  ///
+  /// Only one node writes a backup at a time, and another takes over only after that node has stopped. Without a
+  /// quorum, seven seconds of silence count as a stop, and a promoted replica may take over without the last writes. A
+  /// node that takes over wakes an idle writer by deleting the writer's `.token` object, so it needs the permission to
+  /// delete that object.
   public struct Backup: Sendable {
     /// Where the backup is written.
     public var location: BackupLocation
@@ -114,6 +141,10 @@ extension Node.Configuration {
 
   /// The settings for restoring a node's initial data from a backup. They apply only if the node has no files, and no
   /// member of its cluster has data.
+  ///
+  /// If a snapshot is damaged, the node uses an earlier snapshot, provided that the log continues from it. If the
+  /// backup has been idle since before the requested moment, the node restores the last state. It then warns that any
+  /// writes made during an outage of the store would be missing.
   public struct Restore: Sendable {
     /// The location of the backup to restore from.
     public var location: BackupLocation
@@ -135,6 +166,9 @@ extension Node.Configuration {
     }
 
     /// Returns settings that restore the data in `location` as of `moment` for reading only, with ``isReadOnly`` set.
+    ///
+    /// For example, to look at the data of ten minutes ago, set ``Node/Configuration/restore`` to
+    /// `.readOnly(from: location, at: Date(timeIntervalSinceNow: -600))`.
     public static func readOnly(from location: BackupLocation, at moment: Date? = nil, timeline: String? = nil)
       -> Restore
     {

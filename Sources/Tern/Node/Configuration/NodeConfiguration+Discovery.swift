@@ -53,6 +53,9 @@ extension Node.Configuration.Cluster {
   /// Returns the settings of a cluster whose instances find each other by a name that resolves to all of them. Every
   /// instance uses the same settings.
   ///
+  /// For several names or addresses, or for a lookup of your own (``Node/Configuration/Discovery/custom(_:)``), use
+  /// `discovering(by:size:name:)`.
+  ///
   /// - Parameters:
   ///   - host: the name to resolve, as `host` or `host:port`.
   ///   - size: the number of voters: 1, 3, 5 and so on. The cluster is founded when that many instances are running.

@@ -6,6 +6,9 @@ extension Node.Configuration {
   /// With these settings, ``Node/Configuration/port`` accepts only TLS, and so does the port of the node's sentinel.
   /// With an ``authority``, the connections to other nodes are encrypted as well. All files are in PEM format, and
   /// renewed files are used without a restart. TLS needs OpenSSL 3 at run time. See <doc:Access>.
+  ///
+  /// TLS does not hide addresses, the timing and size of messages, or the host name that a node sends to a server
+  /// (SNI). TLS 1.2 also shows the names in certificates.
   public struct TLS: Hashable, Sendable, CustomStringConvertible {
     /// Whether clients must show a certificate that the ``TLS/authority`` has signed.
     public enum ClientCertificates: String, Hashable, Sendable {
@@ -61,6 +64,8 @@ extension Node.Configuration {
 
     /// Returns settings that encrypt only outgoing connections, to servers that ask for no client certificate, such as
     /// most managed services. A node's own port stays unencrypted.
+    ///
+    /// These settings have no certificate. A node needs one only to serve TLS, or if a server asks for it.
     ///
     /// - Parameter authority: a file with the authorities that sign the servers' certificates; nil: the system's
     ///   authorities.

@@ -87,6 +87,10 @@ extension Node {
       public var size: Int = 3
       /// Whether this instance may vote and lead. Turn it off for workers, one-off commands and canaries: they read and
       /// write like any other instance, and may come and go at any time. That requires ``discovery``.
+      ///
+      /// A non-voter needs a directory of its own. Discovery need not list it, and it does not count towards `size`.
+      /// A voter that restarts as a non-voter stops voting at once. It is not ready until another instance has become a
+      /// voter in its place.
       public var votes: Bool = true
       /// How long a voter may be unreachable before a stand-by that is ready replaces it. This applies only with
       /// ``discovery``. The default is 10 seconds.
@@ -97,6 +101,9 @@ extension Node {
       public var forwardsWrites: Bool = false
 
       /// Creates the settings of a cluster with a fixed list of `members`. The other settings keep their defaults.
+      ///
+      /// By default, three or more members form a quorum. Unless you pass `own`, a node recognizes its entry in the
+      /// list by its port or its host name.
       public init(
         name: String, members: [String], quorum: Int? = nil, own: String? = nil, sentinelPort: Int? = nil,
         durability: Node.Durability? = nil
@@ -140,6 +147,9 @@ extension Node {
     ///
     /// The node keeps the role that a failover or `REPLICAOF` gives it in its ``directory``. At later starts, that role
     /// overrides this setting, until you change the setting.
+    ///
+    /// A replica may also follow another replica, or any member of a cluster. Its program's writes still reach the
+    /// leader. The node finds the leader with `ROLE`, so its `masteruser` needs the right to run that command.
     public var replicaOf: Endpoint?
     /// The cluster that this node belongs to. This requires a port, and `replicaOf` must be nil.
     public var cluster: Cluster?
@@ -149,11 +159,23 @@ extension Node {
     /// <doc:Deploying#Change-the-password>.
     public var secondPassword: String?
     /// The users that may connect besides the default user, whose password is `password`.
+    ///
+    /// Once a command has changed or removed a user, the members of a cluster ignore their configuration for that user
+    /// (<doc:Access>). `ACL LOAD` counts as such a command for every user in its file. It also removes the other users
+    /// that this member or the leader has. Remove any remaining users with `ACL DELUSER`. `ACL SETUSER` starts from the
+    /// leader's version of the user. So if a deploy adds a user, wait until all members have that user before you
+    /// change it.
+    ///
+    /// Users are not sent to replicas that are not members, to `redis-cli --rdb`, to a mirror or to change feeds.
     public var users: [Node.User] = []
     /// The certificates for encrypted connections. If nil, the node uses the TLS settings in `file`, or no encryption.
     public var tls: TLS?
     /// The number of event loops that serve clients, from 1 to 128 (`io-threads`). If nil, the node uses the number in
     /// `file`, or one loop. Calls from Swift do not use these loops.
+    ///
+    /// More loops help if many Redis clients send short requests. A change takes effect after a restart. By default,
+    /// `tern-server` has one loop for every four cores, and at most four. With several loops, requests that different
+    /// connections send at nearly the same time may run in any order.
     public var ioThreads: Int?
     /// The path of a redis.conf to start from. Properties that are set in this configuration override the file, except
     /// `persistence`.
@@ -165,22 +187,30 @@ extension Node {
     /// The number of bytes of the log that are kept in memory for ``Node/changes(matching:from:values:)``, once that
     /// method has been called. The default is 64 MiB. While less than a quarter of the memory is free, the node keeps
     /// at most 1/32 of it.
+    ///
+    /// A change feed that has fallen further behind reads the append-only file. If that does not have the changes
+    /// either, the feed throws ``TernError/Code/tooOld``.
     public var changeLogBytes = 64 << 20
-    /// Sources of function libraries (`#!lua name=…`) that the program calls. The leader loads them into its data, so
-    /// they reach the other nodes and the disk. A different library with the same name is replaced. See <doc:Scripts>.
+    /// Sources of function libraries (`#!lua name=…`) that the program calls. See <doc:Scripts>.
+    ///
+    /// The leader loads them into its data when it starts or begins to lead, so they reach the other nodes and the
+    /// disk. A different library with the same name is replaced. If a library has an error, ``Node/start()`` throws.
     public var functionLibraries: [String] = []
     /// Optional commands and types, such as JSON and search. All nodes of a cluster need the same ones.
     public var modules: [NodeModule] = []
-    /// How often metrics are sent to swift-metrics (<doc:Operating>); nil: never. Requires the package trait `Metrics`.
+    /// How often metrics are sent to swift-metrics (<doc:Metrics>); nil: never. Requires the package trait `Metrics`.
     public var metricsInterval: Duration? = .seconds(10)
     /// The value of the dimension `node` on this node's metrics. It is required if a process has several nodes.
     public var metricsLabel: String?
-    /// How long a closure may block the node before it is logged, or nil to log none. A closure is logged again if it
-    /// gets much slower. The default is 50 ms. See <doc:SlowCalls>.
+    /// How long a closure may block the node before it is logged, or nil to log none. The default is 50 ms. See
+    /// <doc:SlowCalls>.
+    ///
+    /// A call that does not block the node is logged if it has run for this long, and for at least a second. A call
+    /// site is logged again when it takes twice as long as in its last log line, and at least 250 ms more.
     public var longestClosure: Duration? = .milliseconds(50)
     /// What happens if a closure, command or transaction uses keys of several hash slots, which a Valkey or Redis
-    /// Cluster does not allow: <doc:Growing>. The check is off by default. While a mirror runs, its status lists such
-    /// calls regardless of this setting.
+    /// Cluster does not allow: <doc:OnRedisCluster>. The check is off by default. While a mirror runs, its status lists
+    /// such calls regardless of this setting.
     public var slotCheck = SlotCheck.off
     /// Directives in the syntax of redis.conf, one on each line. They override all other settings.
     public var text = ""

@@ -6,6 +6,22 @@ extension Node {
   ///     ]
   ///
   /// A user without rights may only log in. Later rights override earlier ones.
+  ///
+  /// In a Swift program, a follower sends your calls to the leader as its `masteruser`. Besides the rights of a member,
+  /// that user therefore needs these rights:
+  ///
+  /// - For the commands of a ``TernKeyspace``: those commands and their keys.
+  /// - For transactions, and any write that must be applied once through a failover: `TERN.COMMIT`, the commands of the
+  ///   changes, and all keys.
+  /// - For records: the rights for transactions, and `INCRBY`.
+  /// - For procedures, custom commands and services: their commands, such as `JOBS.ADD` (`COMMAND LIST` has all).
+  ///   Workers also need the commands of locks, and a call with an id also needs `TERN.ONCE`.
+  /// - Without `TERN.COMMIT`, or under a leader of an older release: also `MULTI`, `EXEC`, `GET` and `TERN.PUT`.
+  ///   Without a quorum, that case also needs `INFO`.
+  /// - For messages: `PUBLISH` and the channels.
+  ///
+  /// `TERN.COMMIT` and `TERN.PUT` skip the checks of records, because their sender may have newer types. So they work
+  /// only for a member, for a user with `+psync`, or for a user who may force such writes anyway.
   public struct User: Sendable, Hashable, CustomStringConvertible {
     /// The name with which the user logs in by `AUTH`. It must not contain spaces.
     public var name: String

@@ -7,6 +7,8 @@ internal import TernSharding
 /// Asking would cost each insert a round trip and another run. So they are checked together: before a count, which
 /// would include both records, and when the run ends, even if it throws or has given the value up again. If one is
 /// taken, the next run gets `duplicate`.
+///
+/// The closure therefore has the same result as on a node.
 struct AssumedWrites {
   /// Where a record would be that makes the write fail, or that it replaces.
   enum Rival {

@@ -8,6 +8,8 @@ internal import TernSharding
 /// next bound may lie anywhere in it. The rest of the query's range is then the same in each run, and a count still
 /// does not copy it.
 ///
+/// Copying a window takes one or more further round trips for each such query.
+///
 /// ```
 /// run 1   [-----------------------)
 /// run 2   [-------------------------)

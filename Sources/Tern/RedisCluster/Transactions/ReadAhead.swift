@@ -10,6 +10,8 @@ internal import TernSharding
 /// - A closure that reads records one by one would take quadratic time, since each ends a run. So after many runs, it
 ///   gets all records that their collections have in the slot. That is tried ever more rarely, and its size is bounded
 ///   by the work done so far.
+///
+/// A closure first gets those records after 32 round trips, and only up to 32,768 records or about 8 MB.
 struct ReadAhead {
   /// A round trip takes about as long as so many copies.
   private static let roundTripCost: Int = 16
