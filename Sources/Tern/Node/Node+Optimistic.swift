@@ -42,7 +42,7 @@ extension Node {
       try Task.checkCancellation()
       let start: (snapshot: Snapshot, watch: HostWatch) = try await whenUnlocked {
         try enterTyped(writes: false, isUndoable: false) { (engine) throws(TernError) in
-          // Checks the number.
+          // Creating a reader throws if there is no database with this number.
           _ = try Reader(engine, database, coder: coder)
           let snapshot = Snapshot(NodeFeedHost(node: self), engine.takeSnapshot(), engine.snapshotContext)
           return (snapshot, engine.watches.begin(names, database: database))
