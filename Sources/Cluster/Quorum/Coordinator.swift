@@ -11,8 +11,9 @@ import TernWire
 /// an election's winner are all fields of a status, so a lost or repeated message needs no special handling. Each
 /// `step` decides from the latest statuses alone.
 ///
-/// The coordinator only decides when to act. The node's `QuorumMachine` and `Election` decide whether an action is
-/// safe.
+/// The coordinator decides when to act, and ensures one winner in each epoch: a member votes for one candidate, who
+/// needs a majority. The node's `QuorumMachine` stores the promise, and `Election` chooses a winner that has every
+/// acknowledged write.
 ///
 /// A failover by the members takes five steps. `step` drives the first four, whose files are in `Elections`.
 ///

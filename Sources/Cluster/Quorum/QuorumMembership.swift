@@ -51,8 +51,8 @@ package struct QuorumMembership: Hashable, Sendable {
   /// How many trusted answers certainly include every acknowledged write.
   package var answersNeeded: Int { Self.answersNeeded(members: names.count, copies: copies, version: version) }
 
-  /// After a change of the members at least a majority, since only that meets every majority before and after the
-  /// change.
+  /// Returns the number of trusted answers that an election needs. After a change of the members it is at least a
+  /// majority, because only a majority shares a member with every majority before and after the change.
   package static func answersNeeded(members: Int, copies: Int, version: Version = .configured) -> Int {
     max(1, members - copies + 1, version > .configured ? members / 2 + 1 : 1)
   }
@@ -62,7 +62,7 @@ package struct QuorumMembership: Hashable, Sendable {
   /// `EPOCH.NUMBER COPIES HOST:PORT,HOST:PORT…`
   package var text: String { "\(version) \(copies) \(names.joined(separator: ","))" }
 
-  /// nil for anything but the `text` of a change.
+  /// Parses the format of `text`. Returns nil if it is malformed or has the version `.configured`.
   package init?(text: String) {
     let words = text.split(separator: " ")
     guard words.count == 3, let version = Version(String(words[0])), version > .configured, let copies = Int(words[1])

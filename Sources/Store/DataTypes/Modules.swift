@@ -9,7 +9,8 @@ package import TernEngine
 //    rollback, expiry, eviction, files, replicas, the mirror and the console then work for the new type. An optional
 //    type instead gets its own target and a `NodeModule`, as the JSON type in `Documents` does.
 // 5. To get typed Swift methods, name their file in `TypedCommandWriter.swift` and their result types in
-//    `TypedCommandResults.swift`. Then run `swift run tern-generate`.
+//    `TypedCommandResults.swift`. Give the module a title in `CommandDocument.groups`. Then run
+//    `swift run tern-generate`.
 //
 // The compiler neither inlines calls nor specializes generic code across Swift modules. That is why streams and scripts
 // stay in the engine. Outside of the engine, XADD needs 1.5 times as many instructions, and a script would cross the

@@ -1,9 +1,9 @@
 // The path of a read:
 //
 // 1. `SnapshotPublisher` takes a snapshot after each batch of writes, and posts it on the `SnapshotBoard`.
-// 2. A `ReadCall` takes a snapshot that is fresh enough. A follower first asks its leader for the commit offset, and
-//    `QuestionRounds` decides which reads share such a question. If the snapshot is committed, a `get` or a short page
-//    decodes from it directly, and is done (ReadHost+Shortcuts.swift).
+// 2. A `ReadCall` takes a snapshot that is fresh enough. A follower without a read lease first asks its leader for the
+//    commit offset, and `QuestionRounds` decides which reads share such a question. If the snapshot is committed, a
+//    `get` or a short page decodes from it directly, and is done (ReadHost+Shortcuts.swift).
 // 3. `ReadContext` runs the closure on the caller's thread, and a `ReadTrace` records its footprint: the keys and index
 //    ranges that it reads.
 // 4. If an uncommitted change in the `ChangeLog` touches the footprint, the result or error waits for that change to be
@@ -414,6 +414,7 @@ package struct ReadCall {
         return
       }
       let isBehindToken: Bool = !leads && core.engine.log.endOffset < token.position.offset
+      // A follower waits until replication brings the token's write. A leader without a quorum has nobody to wait for.
       guard core.offersQuorum, !isBehindToken else {
         guard leads else { return awaitMovement(of: core) }
         throw TernError(
@@ -469,6 +470,7 @@ package struct ReadCall {
     }
     let expiredCount: Int? = phase.dependencies?.expiredKeys.count
     let isLinearizableOnFollower: Bool = isLinearizable && core.leaderAddress != .here
+    // A list of `expiredMax` keys is truncated, so it cannot be checked. Asking for another would never end.
     if !isLinearizableOnFollower || expiredCount == QueryNotes.expiredMax {
       expiryChecksLeft = 0
     } else if expiredCount != nil, expiryChecksLeft > 0 {

@@ -47,7 +47,8 @@ extension MonitoredGroup {
     return link.lastAvailable > switchedAt
   }
 
-  /// Another sentinel has this vote, or a majority, so it gets time to finish.
+  /// Postpones this sentinel's own failover attempt, because another sentinel has its vote or a majority, and needs
+  /// time to finish.
   private mutating func leaveToOther(_ context: inout SentinelContext) {
     election.latestAttempt = context.now + context.random.below(SentinelTiming.desynchronizationMax)
     election.votedForOtherAt = context.now

@@ -6,7 +6,8 @@ internal import TernWire
 /// A takeover has two conditions: the node must have every write that the backup has, and the previous writer must have
 /// stopped. If the backup was written by the node's own quorum, the election has established both. Any other node
 /// observes the store for a few seconds, because a live writer keeps uploading segments or heartbeats. A writer in an
-/// `IdlePeriod` uploads nothing, so the node has to wake that writer first.
+/// `IdlePeriod` uploads nothing, so the node has to wake that writer first. Without a quorum, a promoted replica may
+/// take over although it lacks the last writes. `tern-backup-replaces` overrides both conditions.
 ///
 /// The *tip* is the last object of the store's newest timeline. A *run* is a period in which one node writes the
 /// backup, and a run's *fork* is the log offset at which the run begins. Only the thread that steps the `BackupMachine`

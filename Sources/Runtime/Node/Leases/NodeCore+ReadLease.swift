@@ -91,8 +91,8 @@ extension NodeCore {
     effects.append(.sendPrimary(link: link, RESPCommand.encode("REPLCONF", "TERN-HOLD", "END", "-1")))
   }
 
-  /// Returns the lease if this follower may no longer hold it. Otherwise tells the leader how much of the log has
-  /// arrived, if such a report is due. Called after each event.
+  /// Gives the lease back to the leader if this follower may no longer hold it. Otherwise tells the leader how much of
+  /// the log has arrived, if such a report is due. Called after each event.
   func reviewReadLease() {
     guard let quorum, let link: Int = quorum.readLease.link else { return }
     guard link == upstream.link, mayHoldLease else { return endReadLease() }

@@ -26,7 +26,8 @@ extension NodeCore {
       awaitsTruncation: pendingTruncation != nil, awaitsSave: persistence.isSaving && !persistence.canCancelSave)
   }
 
-  /// Another member may be leading already.
+  /// Whether this member leads without a lease, or follows without a connection to its leader. Another member may then
+  /// be leading.
   var lacksQuorum: Bool { offersQuorum && (leads ? lacksLease(steadyTime) : !isConnectedToPrimary) }
 
   package enum BaseVerdict {
@@ -46,7 +47,7 @@ extension NodeCore {
       isUnwanted: aof.rewriting.isAutomatic)
   }
 
-  /// The promise for the leader on this link is on disk.
+  /// Begins to rejoin the leader on `link`. Call it once the promise of that leader's epoch is on disk.
   func rejoin(on link: Int) {
     syncs.rejoining.link = link
     advanceRejoining()

@@ -17,14 +17,16 @@ struct Rollback {
     self.offset = offset
   }
 
-  /// False if the log after the offset has only messages.
+  /// Whether cutting the log at `offset` may discard writes. False only if the remainder is short, and has nothing but
+  /// pub/sub messages and control commands.
   static func mayUndoWrites(after offset: Int64, in engine: Engine) -> Bool {
     let tail: Range<Int64> = offset..<engine.log.endOffset
     let messages: Set<String> = ["PUBLISH", "SPUBLISH", "PING", "REPLCONF", "SELECT"]
     return tail.count > pieceBytes || !allCommands(in: tail, of: engine) { messages.contains(name(of: $0)) }
   }
 
-  /// Returns why it has failed, if it has. `execute` runs a command, and returns its error.
+  /// Restores the checkpoint and replays the log up to `offset`. Returns the reason for a failure, or nil on success.
+  /// `execute` runs a command, and returns its error.
   func run(_ execute: ([[UInt8]]) -> String?) -> String? {
     guard checkpoint.point.restore(in: engine) else { return "its checkpoint is gone" }
     var failure: String? = execute([Array("SELECT".utf8), Array("\(checkpoint.database)".utf8)])

@@ -4,6 +4,6 @@ package import TernQuorum
 /// writes new ones instead.
 package struct Truncation: Hashable, Sendable {
   package let end: QuorumPosition
-  /// The database that the log has selected there.
+  /// The database that is selected in the log at `end`.
   package let database: Int
 }

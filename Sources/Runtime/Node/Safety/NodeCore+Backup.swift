@@ -28,7 +28,8 @@ extension NodeCore {
     backup.stamp = LogMark(offset: engine.log.endOffset, time: time)
   }
 
-  /// A stamp in the stream, or in a file.
+  /// Parses an `<offset> <time>` message that `stampLog` wrote, and records it in the backup's journal. Malformed
+  /// messages are ignored.
   func noteStamp(_ message: UnsafeRawBufferPointer) {
     guard let space = message.firstIndex(of: 32),
       let start = Decimal.parse(UnsafeRawBufferPointer(rebasing: message[..<space])),

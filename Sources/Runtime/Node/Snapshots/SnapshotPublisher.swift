@@ -17,8 +17,9 @@ internal import TernReplication
 ///
 /// Whatever any client has seen is committed. So a linearizable read must include only the commit offset that the
 /// leader had at some moment during the read, and the writes that were answered before their commit. The read gets the
-/// oldest version that includes both, and the list of that version's uncommitted changes. A follower learns the
-/// required offset by sending a *question* to its leader. Without a quorum, only the newest version is kept.
+/// oldest version that includes both, and the list of that version's uncommitted changes. A follower without a read
+/// lease learns the required offset by sending a *question* to its leader. Without a quorum, only the newest version is
+/// kept.
 ///
 /// A write must copy any memory that a snapshot holds before changing it. To avoid that cost, publishing pauses while
 /// nobody reads, and after a long value was copied. During a pause, a read briefly takes the lock to get a snapshot.

@@ -1,5 +1,6 @@
-/// What Redis has in a module with this name and version: libraries look for them in MODULE LIST. Each command names
-/// its module as its group, so a command table knows the types and the definitions that its node can load.
+/// A family of commands and data types that Redis ships as a module. MODULE LIST reports its name and version, because
+/// client libraries look for them. Each command names its module as its group, so a command table knows the types and
+/// the definitions that its node can load.
 package struct Module: Hashable, Sendable {
   package let name: String
   package let version: Int

@@ -1,10 +1,11 @@
 /// A snapshot that the engine can return to: its keys, indexes and functions. The time for that depends neither on the
 /// size of the data nor on what has changed (`Heap+Rewind.swift`). The log stays as it is.
 package struct RestorePoint {
-  /// An index that began after the snapshot is corrected for this many keys, and otherwise built again.
+  /// An index that was created after the snapshot is updated key by key if at most this many keys have changed.
+  /// Otherwise it is rebuilt.
   private static let correctedKeysMax: Int = 50_000
 
-  /// Its owner releases it, also after `restore`.
+  /// The owner of this restore point must release the snapshot, even after `restore`.
   package let snapshot: Snapshot
   private let tables: [KeyTable.State]
   private let backlog: Reclaimer.Backlog

@@ -65,6 +65,7 @@ final class ClosureWrite {
     default: break
     }
     if let key: Bytes = hintedKey(for: call, driver: driver) {
+      // The empty reads mark the call as a closure, and keep it from following the hint a second time.
       call.reads = ClosureReads(KeyTracker(), footprint: Footprint())
       return .joinKeyQueue(key)
     }
@@ -72,6 +73,7 @@ final class ClosureWrite {
     do {
       request = try host.withNode(of: driver, at: site) { pump in
         let (leader, sender): (LeaderView, Int) = pump.observeLeader()
+        // A closure that must not run twice cannot be rehearsed, so it fails unless this node leads.
         guard leader.isHere || call.options.runsOnce else {
           return try rehearse(body, call: call, pump: pump, for: leader.dialect)
         }
@@ -182,6 +184,7 @@ final class ClosureWrite {
     let keys: [Bytes] = referee.changedKeys(of: engine.effects.pendingBytes)
     guard let key: Bytes = referee.reservations.reserved(among: keys, for: name) else { return nil }
     let entry = CommitEntry(.reservation)
+    // These conditions are never checked. The entry waits for all of the keys, but only claims the `.unchanged` one.
     entry.footprint.keys = keys.map { ($0, $0 == key ? .unchanged : .present) }
     return entry
   }

@@ -79,7 +79,7 @@ extension CommitQueue {
       if call.task.isLate { wakeWaiting(in: keyQueue) }
     } else {
       keyQueue.expectedCount -= 1
-      invariant(keyQueue.expectedCount >= 0, "only the calls that a line has woken arrive at it")
+      invariant(keyQueue.expectedCount >= 0, "only the calls that a key queue has woken arrive at it")
     }
     guard !call.task.isLate || mayRetry(call, after: 0) else { return advance(keyQueue) }
     if keyQueue.admits(call), mayOvertake(keyQueue.invited) {
@@ -210,7 +210,7 @@ extension CommitQueue {
     }
     guard keyQueue.group.isEmpty else { return }
     guard let first: CommitCall = keyQueue.built.first else {
-      invariant(keyQueue.invited != nil || !keyQueue.hasWaitingCalls, "no call waits in an idle line")
+      invariant(keyQueue.invited != nil || !keyQueue.hasWaitingCalls, "no call waits in an idle key queue")
       if keyQueue.invited == nil, keyQueue.expectedCount == 0 { keyQueues[keyQueue.key] = nil }
       return
     }

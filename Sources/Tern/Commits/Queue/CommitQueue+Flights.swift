@@ -225,6 +225,7 @@ extension CommitQueue {
       for call in flight.waitingCalls {
         fail(call, with: TernError.uncertain("\(lossReason), and its receipt may have been removed since"))
       }
+    // The leader has no verdicts for the batch, so it has not applied it and never will.
     case (.verdicts, let lossReason): repeatAll(of: flight, after: lossReason ?? "the batch has arrived late")
     case (.replies(let replies, let position), _):
       for call in flight.waitingCalls { catchUp(call, with: .replies(replies), at: position) }
@@ -232,6 +233,7 @@ extension CommitQueue {
       let failure: TernError = .uncertain("\(lossReason), and its receipt cannot be read: \(error.after(write: true))")
       for call in flight.waitingCalls { fail(call, with: failure) }
     case (_, _?):
+      // The inquiry for the receipt has failed, too. Ask again later.
       flight.inquiryTime = now + Self.inquiryDelay
       return
     case (.lost(let reason), nil) where flight.hasEffects && !TransactionPlants.has(.repeatsLostBatches):

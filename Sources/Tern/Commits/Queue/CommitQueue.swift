@@ -107,7 +107,7 @@ package struct CommitQueue {
     call.entry = nil
     calls.remove(call)
     leaveKeyQueue(call)
-    invariant(calls.count > 0 || keyQueues.isEmpty, "no line outlives its calls")
+    invariant(calls.count > 0 || keyQueues.isEmpty, "no key queue outlives its calls")
     if !call.outcome.isFinal { wakeNextLockWaiter() }
   }
 

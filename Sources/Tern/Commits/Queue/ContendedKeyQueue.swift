@@ -18,12 +18,13 @@
 /// A *verdict* is the leader's decision about one entry. A *reservation* is the priority on contended keys that the
 /// leader grants after a conflict.
 ///
-/// After a call's second conflict, other Swift calls wait before they write its keys. After the third conflict, the
-/// leader pauses all writers for one attempt, and judges expiry by the start of that pause.
+/// After a call's second conflict, the other calls of the program, on any instance, wait before they write its keys.
+/// After the third conflict, the leader pauses all writers for one attempt, and judges expiry by the start of that
+/// pause.
 ///
 /// A call gives its priority back if it is cancelled or times out, or if its task waits for its actor or for a thread
-/// for 50 ms (up to 200 ms on a slow network). Other writes of the key then overtake it. A task that the pool has
-/// delayed makes its further runs on a thread of Tern, still isolated to its actor.
+/// for 50 ms (up to 200 ms on a slow network). Other writes of the key then overtake it. If Swift's thread pool has
+/// delayed a task, its further runs use one of Tern's own threads, still isolated to the task's actor.
 final class ContendedKeyQueue {
   /// The maximum number of entries in one group.
   static let groupMax: Int = 64

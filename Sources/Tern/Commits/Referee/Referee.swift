@@ -126,6 +126,7 @@ final class Referee {
     _ entry: CommitEntry, as name: Reservations.Name, commands: NestedCommands, in db: borrowing Writer
   ) throws -> Verdict {
     let isPausedForOther: Bool = reservations.pauser.map { $0.name != name } ?? false
+    // The empty key means that the entry waits for the pause of all writers, and not for one key.
     if isPausedForOther, !entry.isEmpty { return .wait("") }
     if case .ids(let requests) = entry.work {
       var ids: [Int] = []
@@ -172,6 +173,8 @@ final class Referee {
   /// Returns a `conflict` verdict if the entry's conditions fail, a `wait` verdict if another call has priority, or nil
   /// if the entry can be applied. A rejected entry gets the reservation that its claim asks for.
   private func conflictOrWait(for entry: CommitEntry, as name: Reservations.Name, in db: borrowing Reader) -> Verdict? {
+    // An entry that only asks for a reservation has nothing to apply. It counts as a conflict on no particular key, so
+    // that its call runs again.
     var conflict: Bytes? = ""
     var written: [Bytes] = []
     if case .reservation = entry.work {

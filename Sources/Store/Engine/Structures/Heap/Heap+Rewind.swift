@@ -10,7 +10,7 @@
 /// ```
 extension Heap {
   struct Rewind {
-    /// That of the restored snapshot. Epochs must not be renewed before `endRewind`.
+    /// The epoch of the restored snapshot. Epochs must not be renewed before `endRewind`.
     fileprivate let epoch: UInt32
     /// A snapshot that keeps the blocks of both contents readable, and collects the garbage.
     fileprivate let holder: UInt64

@@ -25,7 +25,8 @@ package protocol DataType: HeapValue {
   static func copy(_ root: ValueBlock, in heap: ValueHeap) -> ValueBlock
   /// The size of all blocks. It may be an estimate, and must not visit all of them.
   static func byteCount(_ root: ValueBlock) -> Int
-  /// The value as files have it. Digests are made of these, too, so equal values must give equal items.
+  /// Returns the fields with which the value is saved in files. Digests are made of these fields, too, so equal values
+  /// must give equal fields.
   static func items(_ root: ValueBlock) -> any IteratorProtocol<ValueItem>
   static func loader(in heap: ValueHeap) -> any ValueLoader
   /// The commands that create the value at a key that does not exist, each without the key, which follows the command's
