@@ -58,7 +58,7 @@ for sanitizer in ${sanitizers:-address thread}; do
     # Unoptimized and instrumented, a change feed needs six seconds for a megabyte, and these would exceed their time limits.
     skipped+='|changes that have left the memory|a command of many parts'
     # The sanitizer instruments the thunks of key paths, so the names of computed fields cannot be found.
-    skipped+='|^CollectionTests\.IndexIdentityTests|indexes can be of the program|computed fields can be named|under every key path'
+    export GETTERS_HAVE_NO_NAMES=1
     export TERN_SEEDS=${TERN_SEEDS:-1-1}
   fi
   # On Linux the bundle is a program, and `swift test` would plan the build again.

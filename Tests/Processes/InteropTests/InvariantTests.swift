@@ -45,10 +45,8 @@ import Testing
     ),
     (
       "python3",
-      """
-      import sys; sys.path.append(sys.argv[1] + '/Benchmarks/Scripts'); import servers; \
-      servers.spawn(sys.argv[2:]).wait()
-      """
+      "import sys; sys.path.append(sys.argv[1] + '/Benchmarks/Scripts'); import servers; "
+        + "servers.spawn(sys.argv[2:]).wait()"
     ),
   ])
   func `a violation in a killed process fails a script`(interpreter: String, script: String) async throws {

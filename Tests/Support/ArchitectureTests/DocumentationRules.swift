@@ -52,7 +52,8 @@ enum DocumentationRules {
         }
         pending = declaration.scope
         isDocumented = false
-      } else if !(text.hasPrefix("@") && Declaration(line.code) == nil) {
+      } else if parentheses == 0, !(text.hasPrefix("@") && Declaration(line.code) == nil) {
+        // The further lines of a wrapped attribute are within its parentheses, and so do not get here.
         isDocumented = false
       }
       for character in line.code {
