@@ -8,7 +8,9 @@ import Testing
     try node.bfReserve("f", errorRate: 0.01, capacity: 2, nonscaling: true)
     #expect(try node.bfAdd("f", item: "a") && !node.bfAdd("f", item: "a"))
     #expect(try node.bfMexists("f", items: ["a", "b"]) == [true, false])
-    let error: TernError? = #expect(throws: TernError.self) { try node.write { try $0.bfMadd("f", items: ["b", "c"]) } }
+    let error: TernError? = #expect(throws: TernError.self) {
+      try node.write { try $0.bfMadd("f", items: ["b", "c"]) }
+    }
     #expect(error?.message.contains("filter is full") == true)
     let info: BloomFilterInfo = try node.bfInfo("f")
     #expect(info.capacity == 2 && info.itemCount == 1 && info.expansion == nil)

@@ -8,6 +8,7 @@
 #
 #   Tests/Scripts/Platforms/builds.sh [FILTER]     needs the test build; the default is all tests of collections
 set -euo pipefail
+# shellcheck source=Tests/Scripts/phases.sh
 . "$(dirname "${BASH_SOURCE[0]}")/../phases.sh"
 cd "$tern_root"
 need_packages binutils

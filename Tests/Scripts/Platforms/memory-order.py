@@ -10,7 +10,7 @@ import collections, itertools, os, re, sys
 SOURCE = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../Sources/Runtime/Drivers/Host/SharedReads.swift")
 PLACES = {
     "open": r"phase\.store\(\.open", "close": r"phase\.store\(reopens", "mark": r"usedSlots\.bitwiseOr\(",
-    "marks": r"var used: .*usedSlots\.load\(", "take": r"let \(isTaken, owner\) = .*compareExchange\(",
+    "marks": r"var used: .*usedSlots\.load\(", "take": r"let \(isTaken, owner\) = .*compareExchange\(\s*",
     "check": r"_slowPath\(control\.pointee\.phase\.load\(",
     "wait": r"var attempts: Int = 0\s+while !hasGivenUp, slot\.pointee\.load\(", "leave": r"func end\(\) .*store\(",
 }
