@@ -148,6 +148,11 @@ import Testing
         }
       }
       try await waitUntil("no first results") { firstResults.value == expensiveCount }
+      // A first run loads metadata, and on a slow machine would make the cheap observer count as expensive.
+      for value in 2...12 {
+        try node.set("cheap", value)
+        _ = try await cheap.next()
+      }
       try node.set("expensive", 1)
       try await waitUntil("no second run") { runs.value > expensiveCount + 2 }
       try node.set("cheap", 1)
