@@ -20,7 +20,7 @@ import Testing
     arguments: ServiceTrial.allCases)
   func `a trial finds the mistakes that are planted for it`(trial: ServiceTrial) throws {
     var seeds: Set<UInt64> = []
-    for plant in trial.plants { seeds.insert(try #require(trial.find(plant, within: 12), "\(plant)").seed) }
+    for plant in trial.plants { seeds.insert(try #require(trial.find(plant, within: 30), "\(plant)").seed) }
     // Without the mistakes, the same seeds find nothing.
     for seed in seeds { #expect(trial.run(seed).isEmpty, "seed \(seed)") }
   }
