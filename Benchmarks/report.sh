@@ -7,8 +7,8 @@
 # the others still run. Throughput, memory, waits, durable writes and failovers are compared with all peers, and the rest with the first.
 # The writes that are lost under faults and the service's zones need root, for network namespaces. Otherwise the service runs on loopback.
 #
-# Without --b, micromamba installs the peers and etcd from conda-forge into .build/peers. The rows of Swift need tern-writer, tern-service and
-# tern-budget next to TERN_SERVER, and the service needs Valkey as the first peer. Without --b and --postgres, it also installs PostgreSQL
+# Without --b, micromamba installs the peers and etcd from conda-forge into .build/peers. The rows of Swift need tern-writer, tern-service,
+# tern-budget and tern-jobs next to TERN_SERVER, and the service needs Valkey as the first peer. Without --b and --postgres, it also installs PostgreSQL
 # and builds PostgresService.
 #
 #   (no option)      more than two hours
@@ -46,7 +46,7 @@ need_packages redis-server redis-tools python3
 if [ -z "$a" ]; then
   need_swift
   need_build_packages
-  build_programs release tern-server tern-writer tern-service tern-budget
+  build_programs release tern-server tern-writer tern-service tern-budget tern-jobs
   a=$binaries/tern-server
 fi
 # conda_package NAME SPECIFICATION: each has its own folder, so that their dependencies cannot conflict.
@@ -61,13 +61,14 @@ if [ -z "$b" ] && [ -z "$postgres" ] && [ -x "$(dirname "$a")/tern-service" ]; t
   swift build --package-path Benchmarks -c release --product PostgresService
   postgres=Benchmarks/.build/release/PostgresService
 fi
-durable=()
+durable=() etcd=()
 if [ -z "$b" ]; then
   conda_package valkey-server valkey-server=9.1
   conda_package redis-server redis-server=8.8
   conda_package etcd etcd
   b=$PWD/.build/peers/valkey-server/bin/valkey-server,$PWD/.build/peers/redis-server/bin/redis-server
-  durable+=(--etcd .build/peers/etcd/bin/etcd)
+  etcd=(--etcd .build/peers/etcd/bin/etcd)
+  durable+=("${etcd[@]}")
 fi
 first=${b%%,*} programs=$(dirname "$a")
 [ ! -x "$programs/tern-writer" ] || durable+=(--writer "$programs/tern-writer")
@@ -75,13 +76,14 @@ mkdir -p "$out"
 
 compare=() light=(--pipelines "1 16 64") commands=() memory=() persistence=() replication=(--only fullsync) stress=(--locks --awake --rounds 5) scale=() scripts=()
 large=(--tests "set get" --pipelines "1 16" --sizes "65536 1048576" --keys 200 --rounds 5) loops=() service=() pairs=() sizing=() variants=() faults=(--minutes 4) sweep=() failover=(--durability quorum)
+silent=() lists=(--tenfold) shards=()
 if [ "$full" = yes ]; then stress+=(--keys 10000000 --elements 10000000); fi
 if [ "$short" = yes ]; then
   compare=(--tests "set get incr lpush rpop sadd hset spop zadd zpopmin xadd lrange_100 mset" --pipelines "1 16 64" --rounds 5 --seconds 0.3)
   large+=(--seconds 0.3) failover+=(--rounds 3) commands=(--rounds 3) durable+=(--seconds 1.5)
   pairs=(--seconds 2 --rounds 3)
   service=(--seconds 1.5 --rounds 3) variants=(--seconds 1) faults=(--minutes 2) sweep=(--counts 1 4 16 128 129 513 10000 --sizes 1 16 65 1000 4096)
-  memory=(--elements 1000000) persistence=(--keys 1000000 --rounds 3)
+  memory=(--elements 1000000) persistence=(--keys 1000000 --rounds 3) shards=(--records 100000)
   stress+=(--keys 300000 --elements 300000 --expiring 100000 --idle 1)
 fi
 if [ "$quick" = yes ]; then
@@ -90,6 +92,7 @@ if [ "$quick" = yes ]; then
   service=(--rounds 1 --seconds 0.5 --rows A B E T --records 2000) sizing=(--records 10000) faults=(--minutes 0.2) sweep=(--counts 1 --sizes 65)
   replication+=(--size 32mb --rounds 1) commands=(--only "^[GS]ET " --rounds 1)
   large+=(--rounds 1 --seconds 0.1) loops=(--rounds 1) failover+=(--rounds 1) durable+=(--rounds 1 --seconds 1.5) scripts=(--rounds 1)
+  silent=(--rounds 1) lists=(--articles 10000 --rounds 1) shards=(--records 10000)
 fi
 
 status=0
@@ -145,6 +148,11 @@ part "Scripts" "" python3 Benchmarks/Scripts/scripts.py --calls --a "$a" --b "$f
 part "Failover" "" python3 Benchmarks/Scripts/failover.py --tern "$a" --peers "$b" "${failover[@]}"
 part "What other clients wait" stress.svg python3 Benchmarks/Scripts/stress.py --a "$a" --b "$b" --out "$out" "${stress[@]}"
 [ "$(id -u)" != 0 ] || part "Faults" "" Tests/soak.sh --tern "$a" --modes quorum,redis "${faults[@]}"
+[ "$(id -u)" != 0 ] ||
+  part "A silent leader" "" python3 Benchmarks/Scripts/silent_leader.py --tern "$a" --valkey "$first" "${etcd[@]}" "${silent[@]}"
+[ -z "$postgres" ] || part "Lists" "" python3 Benchmarks/Scripts/lists.py --program "$programs/tern-budget" "${lists[@]}"
+[ ! -x "$programs/tern-jobs" ] ||
+  part "Shards" "" python3 Benchmarks/Scripts/shards.py --client "$programs/tern-jobs" --server "$first" "${shards[@]}"
 if [ "$full" = yes ] || [ "$quick" = yes ]; then
   part "Throughput with a client that costs little" compare-light.svg \
     python3 Benchmarks/Scripts/compare.py --light --a "$a" --b "$b" --out "$out" "${light[@]}"

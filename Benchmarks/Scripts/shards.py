@@ -6,7 +6,7 @@ then runs each operation. A small machine cannot show a gain from more shards, s
 
 --client is tern-jobs (`swift build -c release --product tern-jobs`), and --server a redis-server or valkey-server. Three shards are also
 measured with a tenth of the records. Let nothing else run on the machine."""
-import argparse, statistics, subprocess
+import argparse, statistics, subprocess, sys
 import servers
 
 OPERATIONS = [("insert", 2000), ("upsert", 2000), ("update", 2000), ("get", 2000), ("own-page", 2000), ("enqueue", 2000), ("page", 150),
@@ -51,7 +51,7 @@ def measure(options, shards, records):
                 column[name] = "%.1f; %.0f; %.0f (%.0f)" % (sent, time, median, max(values[3] for values in rounds))
             column["work: busiest shard / mean"] = "%.2f" % spread(work)
             client.stdin.close()
-    print(shards, records, column, flush=True)
+    print(shards, records, column, file=sys.stderr, flush=True)
     return column
 
 

@@ -10,6 +10,8 @@ import re
 import shutil
 import sys
 
+import conclusions
+
 BENCHMARKS = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 PAGE = os.path.join(BENCHMARKS, "Measurements.md")
 README = os.path.join(os.path.dirname(BENCHMARKS), "README.md")
@@ -151,6 +153,16 @@ def replace(path, text):
         file.write(before + BEGIN + text + END + rest.split(END)[1])
 
 
+ABOUT_THE_RUN: str = """\
+A higher rate is better, and so is less time or memory. A difference below 10 % counts as level. *Valkey, Redis* means
+the better of the two. A range covers several rows of the linked section.
+
+`report.sh --short --documentation` has written the table and the sections below, with a plain release build. The
+network is loopback unless a section says otherwise. Servers and clients share two cores and one disk, so compare
+ratios, not absolute numbers. [README.md](README.md) explains the programs, and has further scripts for your own
+machine. [budget.txt](budget.txt) has the instructions of single calls.
+"""
+
 # The text of each section in Measurements.md.
 SECTIONS = {
     "A service with three instances": lambda parts: f"""
@@ -285,6 +297,30 @@ within a second, also during the faults.
 {faults(parts["Faults"])}
 Where clients still reach a primary that its peers do not, Redis accepts writes without a pause, and loses them. So does Tern without a quorum.
 """,
+    "A leader that fails or goes silent": lambda parts: f"""
+`silent_leader.py --help` names the faults. The time runs from the fault until another node acknowledges a write. All
+servers have their default timeouts, so Valkey's sentinels wait for 30 seconds, which most users shorten. Tern and etcd
+have three rounds, and Valkey has one.
+
+{whole(parts["A silent leader"])}
+""",
+    "The lists of a site": lambda parts: f"""
+[README.md](README.md#how-the-lists-are-measured) has the method.
+
+{whole(parts["Lists"])}
+
+Tern gains least with subqueries, since it builds and counts a range for each of their values.
+""",
+    "Records on a Redis Cluster": lambda parts: f"""
+`shards.py`: tickets with a partition index and two more indexes, one client, and medians of three rounds. All shards
+share two cores. So the table shows what a call costs, and cannot show a gain from more shards.
+
+{whole(parts["Shards"])}
+
+A collection has 120 buckets, so it can use at most 120 shards. With 100 shards, the busiest shard has two buckets.
+Together, those shards then carry 60 times the records and the partitioned calls of one shard. A query of the whole
+collection visits every bucket, so more shards do not make it cheaper.
+""",
 }
 
 
@@ -328,7 +364,10 @@ def main():
     if "A service" in parts.lines:
         replace(README, "\n" + readme_table(parts["A service"], parts.taken) + "\n")
     page.update(new)
-    replace(PAGE, "\n" + "".join("## %s\n\n%s\n\n" % (heading, page[heading]) for heading in SECTIONS if heading in page))
+    verdicts = conclusions.rows({heading: tables(text.split("\n")) for heading, text in page.items()})
+    overview = table(["figure", "peer", "Tern / peer", "Tern"], verdicts)
+    details = "".join("## %s\n\n%s\n\n" % (heading, page[heading]) for heading in SECTIONS if heading in page)
+    replace(PAGE, f"\n{overview}\n{ABOUT_THE_RUN}\n{details}")
 
 
 main()
