@@ -5,6 +5,9 @@ extension NodeModule {
   /// The module that adds JSON documents to a node. It provides the `JSON.*` commands of Redis 8, both to clients and
   /// to the Swift methods of this product.
   ///
+  /// Write a path into a document in JSONPath (RFC 9535), to which Tern adds the operator `=~`. Redis's older path
+  /// syntax with dots also works.
+  ///
   /// A command that fails changes nothing. The cost of a change is proportional to the size of the change, not to the
   /// size of the document. Regular expressions in paths take linear time, and so support neither backreferences nor
   /// lookaround.

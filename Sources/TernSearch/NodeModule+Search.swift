@@ -6,6 +6,12 @@ extension NodeModule {
   /// both to clients and to the Swift methods of this product. Searches of a ``SearchableRecord`` do not need this
   /// module.
   ///
+  /// An index is updated in the same transaction as the keys that it covers. If a query takes more than a millisecond,
+  /// Tern restarts it on a snapshot, unless the query is inside a transaction or a script.
+  ///
+  /// If a language needs libstemmer and that library is missing, `FT.CREATE` refuses the language. A query in that
+  /// language is refused too, unless it turns stemming off with `VERBATIM`.
+  ///
   /// A cursor of `FT.AGGREGATE` counts towards `maxmemory`, and reads its pages from a snapshot. If cursors and the old
   /// values of snapshots exceed a quarter of `maxmemory`, the oldest cursor is closed. `FT.DROPINDEX … DD` blocks other
   /// clients while it deletes.

@@ -21,8 +21,11 @@ extension TernKeyspace {
 
   /// Returns a sequence of the changes of keys in all databases, in the order of the log, each exactly once. The
   /// sequence begins after all writes that have returned, or at `position`. The sequence ends when the node stops. It
-  /// throws ``TernError/Code/tooOld`` if its consumer has fallen further behind than the log reaches (<doc:Limits>).
-  /// One task may use it at a time.
+  /// throws ``TernError/Code/tooOld`` if its consumer has fallen further behind than the log reaches (see
+  /// ``Node/changes(matching:from:values:)``). One task may use it at a time.
+  ///
+  /// The sequence includes the changes of Swift code and of Redis clients. On a replica, it also includes the changes
+  /// that arrive from the primary.
   ///
   /// Each change's ``Change/cause`` tells a command from an expiry or an eviction. Without a quorum, a failover can
   /// undo changes that were already delivered.

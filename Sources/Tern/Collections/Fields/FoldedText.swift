@@ -10,6 +10,9 @@
 /// "Émile", "emile" and "EMILE" are equal, as are "Straße" and "STRASSE", and "Łódź" and "lodz". Only Latin and Greek
 /// letters lose their accents. The order is that of the remaining Unicode scalars, not that of a language. Do not fold
 /// email addresses or host names: müller.de and muller.de are different domains.
+///
+/// The `RECORDS` commands show an index on `\.name.folded` as `name.folded`. They also accept `name` for that index,
+/// unless the field `name` has an index of its own.
 public struct FoldedText: Indexable, Hashable, Comparable, ExpressibleByStringLiteral, CustomStringConvertible {
   /// Unicode does not compose these of a letter and a mark.
   private static let unstroked: [Unicode.Scalar: Unicode.Scalar] = ["ø": "o", "ł": "l", "đ": "d", "ħ": "h"]
