@@ -32,6 +32,13 @@ internal import TernSimulation
 /// Several tasks may use the cluster; their calls run one after the other. A seed replays a run only if the calls come
 /// in the same order.
 ///
+/// A call blocks its thread while the simulation runs, which can delay other tests. So run tests that measure real time
+/// separately from tests that use a simulated cluster. A read lets virtual time pass only if it has to wait for a
+/// commit or a leader.
+///
+/// If you declare a record type through the cluster's `keyspace`, the type is declared on all instances. The cluster
+/// does not support `Node.roles` or `Node.optimistic`. Test code that uses either of them on a real `Node`.
+///
 /// The cluster's own subscriptions listen on the leader, and report `.missed` whenever the leader changes. Waiting for
 /// a message lets virtual time pass only if you subscribed through a `keyspace`.
 public final class SimulatedCluster: @unchecked Sendable {

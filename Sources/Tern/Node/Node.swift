@@ -290,6 +290,8 @@ public final class Node: Service, Sendable {
   /// If the program catches SIGTERM with a `ServiceGroup` or a Dispatch source, that signal also calls
   /// ``prepareToStop()``. The node only listens: the program's handling of the signal stays as it is.
   ///
+  /// On Linux, `/proc` must be mounted for the node to notice the signal.
+  ///
   /// - Throws: the errors of ``start()``.
   public func run() async throws {
     let endObservation: () -> Void = StopNotice.observeTermination { [self] in prepareToStop() }

@@ -1,5 +1,8 @@
 /// A key with the type of its value: `let key: Key<Session> = "session:\(id)"`. The node's ``ValueCoder`` encodes the
 /// values.
+///
+/// With the default coder, a plain command such as `GET` returns the value as JSON text. In that text, a `UUID` is
+/// enclosed in quotes, and `Data` is encoded as base64.
 public struct Key<Value>: Hashable, Sendable, KeyspaceBytes, ExpressibleByStringInterpolation, CustomStringConvertible {
   /// The key's bytes.
   public var name: Bytes

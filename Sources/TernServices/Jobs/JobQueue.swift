@@ -73,6 +73,9 @@ public struct JobQueue<Work: Job>: Sendable {
   /// A new job wakes an idle worker at once, or within 50 ms on Valkey or a Redis Cluster. A worker without jobs writes
   /// nothing. The worker renews its lease for as long as a handler runs.
   ///
+  /// If the worker has taken a job but gets no thread to start it, the job returns to the queue without using up an
+  /// attempt. The worker then returns no further job until it has been able to start one.
+  ///
   /// At a graceful shutdown, running jobs may continue for `grace`, and are then cancelled. A cancelled job returns to
   /// the queue without using up an attempt, even if its handler returns without an error. With
   /// ``JobRetries/atMostOnce``, the job becomes a dead letter instead.

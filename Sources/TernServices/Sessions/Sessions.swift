@@ -4,6 +4,8 @@ public import Tern
 /// ``Services/sessions(_:of:lifetime:)``.
 ///
 /// A session ends when it has not been used for its lifetime, and not before.
+///
+/// The leader's clock measures the lifetime.
 public struct Sessions<Value: Codable & Sendable>: Sendable {
   let services: Services
   let name: Bytes

@@ -13,6 +13,18 @@ internal import TernNode
 ///
 /// The generic parameters are the types of the arguments, followed by the type of the result. The type of `pay` is
 /// `Procedure<Int, Int, Int?>`.
+///
+/// A call returns when its changes are durable: see <doc:Durability>. Inside a transaction or another procedure, write
+/// the call as `db.run(pay, 7, 100)`.
+///
+/// During a deploy, the caller and the leader may run different versions of your program. So each call from Swift also
+/// sends the names of its argument types and of its result type. The leader refuses the call if it has no procedure
+/// with that name, or if its procedure has other types. It also refuses an argument with a field that its own version
+/// of the type lacks, because the field would be lost. A refused call throws ``TernError/Code/unknownCommand``, and
+/// changes nothing.
+///
+/// Redis clients can call procedures and custom commands within `MULTI`. The calls appear in `SLOWLOG` and in the
+/// metrics. Lua scripts cannot call a procedure or a custom command.
 public struct Procedure<each Argument: Codable & Sendable, Output>: Sendable {
   typealias Body = @Sendable (borrowing Writer, repeat each Argument) throws -> Output
 
