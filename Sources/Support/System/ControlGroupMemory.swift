@@ -1,6 +1,9 @@
 /// The memory that the kernel allows this process's control group: that of a container (`docker run --memory`) or of a
 /// systemd unit (`MemoryMax=`). The kernel kills a process that needs more. Above `memory.high` it nearly stops the
-/// process, so that is a limit, too.
+/// process, so that is a limit, too. Of nested control groups, the lowest limit applies.
+///
+/// The group's other processes and its tmpfs files count towards the limit. Memory-mapped files count only if they are
+/// locked in memory.
 package struct ControlGroupMemory: Hashable, Sendable {
   /// In bytes.
   package var limit: Int

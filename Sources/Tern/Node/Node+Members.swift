@@ -31,8 +31,8 @@ extension Node {
     /// instances to start, unless it has started empty and knows of a cluster with data.
     ///
     /// A lone instance is ready because some platforms start the second instance only after the first is ready. An
-    /// instance that is cut off or has lost the majority is not ready. The failure of one of three voters does not make
-    /// the other two unready.
+    /// instance that is cut off or has lost the majority becomes unready within about two seconds. The failure of one
+    /// of three voters does not make the other two unready.
     ///
     /// While a long script or closure runs, readiness stays as it was before, for as long as ``Node/isAlive`` is true.
     public let isReady: Bool
@@ -57,7 +57,7 @@ extension Node {
   /// closure began. On the first call, or once ``isAlive`` has become false, a node that is busy in this way counts as
   /// not ready.
   ///
-  /// Each instance checks the following, and the report lists what it finds:
+  /// Each instance checks the following without writing anything, and the report lists what it finds:
   ///
   /// - A new connection to each voter, every five seconds. The check fails if a password, a right, a certificate or a
   ///   firewall would keep the instance from following that voter.
@@ -70,9 +70,19 @@ extension Node {
   /// - Its collections. The check fails if the instance cannot read a record, a final version, or a version that
   ///   another instance stores. It also fails if the instance lacks a type with references that another instance has.
   ///
-  /// The report also lists settings that differ between instances and matter after a failover: limits, timeouts,
-  /// persistence, notifications, modules, the users' rights, and whether there is a backup or a mirror. The passwords
-  /// of your clients are not compared.
+  /// Each instance checks its own copy of the records. If there are more than 1000 records, the report does not wait
+  /// for this check. It says that the check is still running, and gives the findings of the last complete check, with
+  /// their age.
+  ///
+  /// The report also lists these findings, which do not change the overall result:
+  ///
+  /// - A failing backup. It appears on the same line as the overall result.
+  /// - Settings that differ between instances and matter after a failover: limits, timeouts, persistence,
+  ///   notifications, modules, the users' rights, and whether there is a backup or a mirror. The passwords of your
+  ///   clients are not compared.
+  /// - Voters and stand-bys that lack a collection or command that another instance has. This is normal during some
+  ///   deploys.
+  /// - An id counter that is lower than the highest id in its collection.
   ///
   /// - Throws: ``TernError/Code/reentrant``, ``TernError/Code/notRunning``.
   public var health: Health {

@@ -112,6 +112,12 @@ extension Node.Configuration {
   /// About ten seconds after the last write, the backup becomes idle. It saves one more daily snapshot, and then
   /// uploads nothing until the next write.
   ///
+  /// After an outage of the store, the node uploads the missing writes from its memory or its append-only file. If
+  /// neither has those writes, the node uploads a new snapshot, and the backup has a gap.
+  ///
+  /// To verify the backup, the node loads every key from it and replays its log. If the verification fails, the node
+  /// uploads a new snapshot, and does not remove any older history.
+  ///
   /// Only one node writes a backup at a time, and another takes over only after that node has stopped. Without a
   /// quorum, seven seconds of silence count as a stop, and a promoted replica may take over without the last writes. A
   /// node that takes over wakes an idle writer by deleting the writer's `.token` object, so it needs the permission to
@@ -148,7 +154,8 @@ extension Node.Configuration {
   public struct Restore: Sendable {
     /// The location of the backup to restore from.
     public var location: BackupLocation
-    /// The moment whose data are restored, or nil for the latest state.
+    /// The moment whose data are restored, or nil for the latest state. The times in a backup come from the leader's
+    /// clock.
     public var moment: Date?
     /// The timeline to restore from. It is needed only if several timelines contain the moment, and
     /// ``BackupLocation/periods()`` lists them.

@@ -7,6 +7,10 @@ extension Node {
   ///
   /// A user without rights may only log in. Later rights override earlier ones.
   ///
+  /// The members of a cluster with discovery share their users. Any member accepts `ACL SETUSER` and `ACL DELUSER`,
+  /// even without `tern-forward`. Members store and exchange only the SHA-256 hashes of these users' passwords. A
+  /// client that logs in sends the password itself, so use TLS to keep the password secret.
+  ///
   /// In a Swift program, a follower sends your calls to the leader as its `masteruser`. Besides the rights of a member,
   /// that user therefore needs these rights:
   ///
@@ -19,6 +23,7 @@ extension Node {
   /// - Without `TERN.COMMIT`, or under a leader of an older release: also `MULTI`, `EXEC`, `GET` and `TERN.PUT`.
   ///   Without a quorum, that case also needs `INFO`.
   /// - For messages: `PUBLISH` and the channels.
+  /// - For the statistics of calls, which members request from each other: `+records|calls +records|resetcalls`.
   ///
   /// `TERN.COMMIT` and `TERN.PUT` skip the checks of records, because their sender may have newer types. So they work
   /// only for a member, for a user with `+psync`, or for a user who may force such writes anyway.
