@@ -63,6 +63,17 @@ extension Node {
       /// a server of the target that evicts keys. ``Mirror/switchOver(within:force:)`` refuses to switch while there
       /// are any, unless it is forced. See <doc:Growing#Switch>.
       ///
+      /// These calls and declarations are obstacles:
+      ///
+      /// - everything that ``SlotCheck`` reports; the switch also looks for ids with a hash tag in the stored records
+      /// - calls on the node's own data, such as `node.read`, `node.write`, `node.get` and `node.run`
+      /// - a script that uses keys without naming them
+      /// - a closure that makes more than 500 separate reads of plain keys, or of records that do not exist
+      /// - changes in batches, loops over a query, snapshots, change feeds, and databases other than 0
+      /// - `observe`, `optimistic`, `runWithToken`, `explain` and `problems`
+      ///
+      /// If the target is a single server, slots and hash tags do not matter, so the list has no obstacles about them.
+      ///
       /// In a cluster, each description ends with the instances that have noted the obstacle. Your own commands and
       /// scripts run on the leader, so they are noted there. A method that does not know the file and line of its call
       /// is listed by its name.
@@ -73,6 +84,9 @@ extension Node {
       public var obstacles: [String]
       /// The reason why the target may have lost data since the switch, such as a restart of one of its servers, or nil
       /// if there is none. This node has then lost the same data, because it follows the target exactly.
+      ///
+      /// The mirror also reports events that happened while Tern was not running. It cannot tell whether an event was
+      /// harmless, so it reports a planned restart too.
       ///
       /// | a primary of the target | what may be lost |
       /// |---|---|
@@ -88,6 +102,7 @@ extension Node {
       /// If the leader fails before the file is complete, the next leader saves it. Tern keeps the file until the next
       /// switch, which moves it to `tern-aside`. While the file cannot be written, the node copies nothing from the
       /// target, and ``Status/problem`` says why. A return that accepts a loss does without the file.
+      /// When the file is complete, a log message also names it.
       public var switchSnapshot: String?
     }
 
@@ -125,6 +140,9 @@ extension Node {
     /// subscriptions use the target from then on. Calls on the node's own data throw ``TernError/Code/moved``.
     ///
     /// A very large key that changes all the time makes the pause longer than usual.
+    ///
+    /// After the switch, the message of a `moved` error has the target's address. The statistics of <doc:SlowCalls>
+    /// count the whole duration of a call to the target as `waited_usec`.
     ///
     /// - Parameters:
     ///   - limit: the time limit for the whole switch. Writes are paused only for its last part. If the limit is too

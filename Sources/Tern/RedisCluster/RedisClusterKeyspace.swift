@@ -20,6 +20,18 @@ internal import TernTLS
 /// (``Namespace/tagged(_:)``). Unlike a cluster of Tern with a quorum, a cluster of Redis can lose an acknowledged
 /// write in a failover. A transaction's closure runs in this process, on copies of its keys. See <doc:OnRedisCluster>.
 ///
+/// The records of a collection are spread over 120 slots, called buckets. So at most 120 shards hold records, and any
+/// further shards hold only other keys. Each write of a ``Reversible`` type first reads which version is final.
+///
+/// These rules apply to transactions:
+///
+/// - If the server does not support one of the commands, or the user may not run it, nothing is changed. The error
+///   names the command.
+/// - A query needs further round trips if it differs in each run of the closure, as with `Date()`. In a large bucket,
+///   hundreds of such queries can exceed ``limit``. So can a query that picks records at random from a large bucket.
+/// - A call with `once:` stores its id as a key. If the reply is lost and that key is missing, the call was not
+///   applied, and the client repeats it. But if the key may have expired or been evicted, the outcome is unknown.
+///
 /// The client reads the servers' eviction policy when it connects and then once a minute, and logs a warning if a
 /// server may evict keys. Counts then read their records instead of the index. If an index is evicted or deleted, the
 /// next query notices that, searches the keys of all shards, and fills the index again before it answers.

@@ -1,5 +1,8 @@
 // Which replicas get the users of a cluster. A member that shares them names the digest of its own as a capability, and
 // a leader that shares them says so in its reply.
+//
+// After a member restarts, the earlier part of its log may contain the cluster's users, which only members may receive.
+// So a lagging replica that is not a member cannot resume from that part, and gets a full sync.
 extension DownstreamMachine {
   struct UserExchange {
     var digest: UInt64?
