@@ -74,6 +74,9 @@ extension Node {
   /// The current values of the metrics that are sent to swift-metrics, by name. Metrics that do not apply to this node
   /// are omitted, such as the log's size on a node without a log.
   ///
+  /// When a metric stops applying, the node sets its gauge in swift-metrics to zero and destroys the gauge. For
+  /// example, this happens to the backup's lag when a leader becomes a follower.
+  ///
   /// - Throws: ``TernError/Code/reentrant``, ``TernError/Code/notRunning``.
   public var figures: [String: Double] {
     get throws(TernError) {
