@@ -63,9 +63,8 @@ enum CommandDocument {
   static var text: String {
     var out = """
       \(heading)
-      Tern supports these commands of Redis 7.2, and newer ones that are marked with their origin. `COMMAND DOCS` \
-      describes
-      arguments and cost.
+      Tern supports the following commands. If a command is newer than Redis 7.2, its origin stands in parentheses.
+      `COMMAND DOCS` describes the arguments and the cost of each command.
 
       | for | commands |
       |---|---|

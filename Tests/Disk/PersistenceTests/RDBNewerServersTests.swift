@@ -88,8 +88,8 @@ import Testing
 
   @Test(
     arguments: [
-      ("REDIS0014", [28, 1, 107, 0], "an array"), ("REDIS0015", [30, 1, 107, 0], "a hash that shares"),
-      ("REDIS0015", [242, 1, 1, 1, 102], "share"),
+      ("REDIS0014", [28, 1, 107, 0], "an array"), ("REDIS0015", [30, 1, 107, 0], "a compact hash"),
+      ("REDIS0015", [242, 1, 1, 1, 102], "compact hashes"),
       ("REDIS0013", [243, 1, 1, 1, 1, 1, 0], "a module's data"), ("VALKEY080", [243, 1, 1], "slot import"),
       ("VALKEY081", [23, 1, 107, 0], "path hash"),
       ("VALKEY082", [24, 1, 107, 0], "a set with member TTLs"),

@@ -124,7 +124,7 @@ package enum RDBType: UInt8, Sendable, CaseIterable {
     case .streamListpacks5: "a stream (listpacks 5)"
     case .array: "an array (Redis 8.8)"
     case .hashTemplateListpack, .hashTemplateListpackReference, .hashTemplateArray, .hashTemplateArrayReference:
-      "a hash that shares its fields' names (Redis after 8.8)"
+      "a compact hash (Redis 8.10)"
     case .valkeyHashTTL: "a hash with field TTLs (Valkey)"
     case .valkeyPathHash: "a path hash (Valkey 9.2)"
     case .valkeySetTTL: "a set with member TTLs (Valkey 10)"

@@ -269,7 +269,7 @@ extension RDBReader {
       if isValkey { throw unknownType(first, at: start, input) }
       throw input.failure(
         .unsupportedType, at: start,
-        "The RDB contains field names that hashes share, which only Redis after 8.8 can read")
+        "The RDB contains compact hashes of Redis 8.10, which Tern cannot read")
     case .moduleAux:
       input.subject = "module data"
       state = .moduleAux(try RDBModuleDecoder(aux: &input))

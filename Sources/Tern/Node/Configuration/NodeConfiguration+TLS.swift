@@ -5,7 +5,7 @@ extension Node.Configuration {
   ///
   /// With these settings, ``Node/Configuration/port`` accepts only TLS, and so does the port of the node's sentinel.
   /// With an ``authority``, the connections to other nodes are encrypted as well. All files are in PEM format, and
-  /// renewed files are used without a restart. TLS needs OpenSSL 3 at run time. See <doc:Access>.
+  /// renewed files are used without a restart. TLS needs OpenSSL 3 or 4 at run time. See <doc:Access>.
   ///
   /// TLS does not hide addresses, the timing and size of messages, or the host name that a node sends to a server
   /// (SNI). TLS 1.2 also shows the names in certificates.
