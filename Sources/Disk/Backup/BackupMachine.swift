@@ -45,6 +45,8 @@ package final class BackupMachine {
   /// Whether a takeover attempt is waiting for an answer from the store.
   private var isAwaitingStore: Bool = false
   private var pendingTakeover: PendingTakeover?
+  /// Whether the takeover is waiting to see that a writer outside this node's quorum has stopped, as after a restore.
+  private var isObservingWriter: Bool = false
   /// The wall-clock time minus the steady time at the last step, or nil if the node did not lead at that step.
   private var clockOffset: Int64?
   private var isStopping: Bool = false
@@ -177,6 +179,11 @@ package final class BackupMachine {
 
   private func attemptTakeover(_ leadership: BackupLeadership?) {
     guard let leadership else {
+      if exchange(&isObservingWriter, with: false) {
+        node.say(
+          "This node stopped leading before it could begin the backup. The latest writes are not in the backup until "
+            + "a leader shows tern_backup_status:ok.", isWarning: true)
+      }
       pendingTakeover = nil
       takeoverRetries = RetrySchedule(pauseMax: 10_000)
       hasStopped = isStopping
@@ -205,9 +212,15 @@ package final class BackupMachine {
       let catalog: BackupCatalog = try answer.get()
       let hadSnapshot: Bool = exchange(&store.hasHadSnapshot, with: catalog.hasSnapshot)
       if hadSnapshot, !catalog.hasSnapshot { unreportedLoss = .replacedStore }
+      isObservingWriter = false
       switch try takeover.decide(catalog, leadership: leadership, store: store, askedAt: askedAt) {
       case .wait: takeoverRetries.record(nil, at: calls.steady, nextAfter: 500)
-      case .wake(let token, let advice): wakeWriter(token, advice: advice)
+      case .observe:
+        isObservingWriter = true
+        takeoverRetries.record(nil, at: calls.steady, nextAfter: 500)
+      case .wake(let token, let advice):
+        isObservingWriter = true
+        wakeWriter(token, advice: advice)
       case .refuse(let reason): throw BackupError(reason)
       case .begin(let session): beginRun(session)
       }
@@ -271,6 +284,7 @@ package final class BackupMachine {
     status.probeError = probe.error?.description
     if let leadership {
       status.isWriting = writers != nil
+      status.isObservingWriter = isObservingWriter
       status.idleEnd = writers?.shipper.idleEnd ?? -1
       status.waitingMilliseconds = waitingMilliseconds
       status.error = unreportedLoss.take()?.description ?? problem(leadership)

@@ -94,6 +94,7 @@ extension Node.Configuration {
     backup = try values.path(.backup).map { Backup(to: .folder($0)) }
     if backup?.location.path == "" { values.warn(.backup, "is empty, so there is no backup") }
     restore = try values.path(.restore).map { Restore(from: .folder($0)) }
+    restoreTime = values.text(.restoreTo)
   }
 }
 

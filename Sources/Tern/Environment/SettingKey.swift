@@ -1,7 +1,7 @@
 /// A setting that the environment or swift-configuration can give.
 package enum SettingKey: String, CaseIterable {
-  case port, addresses, unixSocket, directory, persistence, backup, restore, replicaOf, password, secondPassword, file,
-    text, metricsLabel
+  case port, addresses, unixSocket, directory, persistence, backup, restore, restoreTo, replicaOf, password,
+    secondPassword, file, text, metricsLabel
   case leaderTimeout = "leaderTimeoutMilliseconds"
   case certificate = "tls.certificate"
   case key = "tls.key"
@@ -35,8 +35,10 @@ package enum SettingKey: String, CaseIterable {
 
   /// Without it, a node looks healthy while its data is at risk.
   var isEssential: Bool {
-    [.directory, .persistence, .backup, .restore, .replicaOf, .password, .certificate, .authority, .join, .members]
-      .contains(self)
+    [
+      .directory, .persistence, .backup, .restore, .restoreTo, .replicaOf, .password, .certificate, .authority, .join,
+      .members,
+    ].contains(self)
   }
 
   /// Names that people use by mistake, without `TERN_`. Most are directives, or variables of other servers.
@@ -47,6 +49,7 @@ package enum SettingKey: String, CaseIterable {
     case .persistence: ["APPENDONLY", "APPENDFSYNC", "FSYNC", "PERSIST", "AOF"]
     case .backup: ["BACKUP_DIR", "BACKUP_PATH", "BACKUP_TO"]
     case .restore: ["RESTORE_DIR", "RESTORE_PATH", "RESTORE_FROM"]
+    case .restoreTo: ["RESTORE_AT", "RESTORE_TIME"]
     case .replicaOf: ["SLAVEOF"]
     case .password: ["AUTH", "REQUIREPASS", "MASTERAUTH", "PASSWORD_FILE", "CLUSTER_PASSWORD"]
     case .file: ["CONF", "CONFIG", "CONFIG_FILE"]

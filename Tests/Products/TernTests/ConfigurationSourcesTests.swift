@@ -7,6 +7,12 @@ import Testing
 #endif
 
 @Suite struct ConfigurationSourcesTests {
+  @Test func `a mistake in TERN_TEXT is reported with its line in that text`() async throws {
+    let environment = ["TERN_PORT": "0", "TERN_TEXT": "maxmemory 1mb\nmaxmemory much"]
+    let error = await failure { _ = try Node(configuration: .init(environment: environment)) }
+    #expect(try #require(error).description.contains("line 2 of `text` (or TERN_TEXT), 'maxmemory much': "))
+  }
+
   @Test func `a node is set up from the environment`() throws {
     let configuration = try Node.Configuration(environment: [
       "TERN_PORT": " 7001 ", "TERN_ADDRESSES": "127.0.0.1, ::1", "TERN_UNIX_SOCKET": "/tmp/s", "TERN_DIRECTORY": "data",

@@ -53,6 +53,23 @@ package struct BackupClaims: Hashable, Sendable {
     claims = [Claim(timeline: tip.run.timeline, generation: tip.run.generation, end: tip.end, replids: [])]
   }
 
+  /// Parses a `restorePoint`. Returns nil if the text is malformed.
+  package init?(restorePoint: String) {
+    let parts: [Substring] = restorePoint.split(separator: "/")
+    guard parts.count == 4, Int64(parts[3]) != nil else { return nil }
+    self.init(text: "\(parts[0])\nclaims\n\(parts[1...].joined(separator: " "))\n")
+    guard self.restorePoint == restorePoint else { return nil }
+  }
+
+  /// The claim that a restore has given to this node, as `source/timeline/generation/end`, or nil if there is none.
+  ///
+  /// A member that starts late does not restore, but copies the restored data from its cluster. It therefore adopts
+  /// this claim from another member. Otherwise it would refuse the backup if it became the cluster's first writer.
+  package var restorePoint: String? {
+    guard let source, let claim = claims.first, let end = claim.end, claim.replids.isEmpty else { return nil }
+    return "\(source)/\(claim.timeline)/\(claim.generation)/\(end)"
+  }
+
   /// Parses the text of a claims file. Malformed lines are skipped.
   package init(text: String) {
     let lines: [Substring] = text.split(separator: "\n")

@@ -21,6 +21,8 @@ package struct BackupJournal: Sendable {
   /// tick old when the embedding program writes.
   package var clock: (@Sendable () -> Int64)?
   package var status: BackupStatus = BackupStatus()
+  /// The `restorePoint` of the node's `BackupClaims`, which INFO shows to members that start later.
+  package var restorePoint: String?
   package var watchdog: BackupWatchdog = BackupWatchdog()
   /// On a quorum leader: the time in the last stamp that the leader has logged, and the offset up to which the log's
   /// writes have been dated by stamps.
@@ -196,6 +198,8 @@ package struct BackupStatus: Hashable, Sendable {
   package var isWriting: Bool = false
   /// Whether this node writes the backup, and the backup can be restored up to the node's recent writes.
   package var isCurrent: Bool = false
+  /// Whether this leader cannot begin the backup yet, because a writer outside its quorum may still be running.
+  package var isObservingWriter: Bool = false
   package var error: String?
   /// Why this node cannot list or read the store, as found by the `StoreProbe` while the node does not lead.
   package var probeError: String?

@@ -16,6 +16,8 @@ final class Takeover {
   enum Decision {
     /// It is too early to decide. The caller lists the store again after a short pause.
     case wait
+    /// The previous writer may still be running. The caller acts as for `wait`, but this pause lasts several seconds.
+    case observe
     /// The previous writer is idle. The caller removes `token` to wake that writer, and then asks for a new decision.
     /// If the removal fails, the caller shows `advice` to the operator.
     case wake(token: BackupObject, advice: String)
@@ -140,7 +142,7 @@ final class Takeover {
         return .wake(token: tip.token, advice: overrideAdvice)
       }
       let timeout: Int64 = tip.beginsIdlePeriod ? IdlePeriod.wakeTimeout : Self.writerTimeout
-      if !tip.isRelease, silentMilliseconds < timeout { return .wait }
+      if !tip.isRelease, silentMilliseconds < timeout { return .observe }
     }
     let succeedsOtherMember: Bool = isSameQuorum && !isOwnRun
     let needsLastSegments: Bool = succeedsOtherMember && relation != .continues

@@ -20,7 +20,7 @@ final class Backup: Sendable {
 
   /// Returns false if the system has no more threads.
   func start(_ claims: BackupClaims, _ file: BackupClaimsFile, index: AOFLogIndex?) -> Bool {
-    core { $0.startBackup(clock: core.now) }
+    core { $0.startBackup(restorePoint: claims.restorePoint, clock: core.now) }
     return BackgroundThread.run { [self] in
       let machine: BackupMachine = BackupMachine(
         HostedBackupNode(core, file, index), claims: claims, seed: UInt64.random(in: 0 ... .max),

@@ -30,7 +30,11 @@ final class HostedBackupNode: BackupNode {
   func relation(to tip: BackupObject, origin: BackupOrigin) -> BackupRelation {
     core.get(.unrelated) { BackupView($0).relation(to: tip, origin) }
   }
-  func store(_ claims: BackupClaims) throws(BackupError) { try claimsFile.write(claims) }
+  func store(_ claims: BackupClaims) throws(BackupError) {
+    journal { $0.restorePoint = claims.restorePoint }
+    try claimsFile.write(claims)
+  }
+
   func say(_ text: String, isWarning: Bool) { core.log(isWarning ? .warning : .notice, text) }
 
   /// Reads a range of the log from memory, one megabyte for each hold of the node's lock, or from the append-only file.

@@ -76,16 +76,18 @@ extension NodeHost {
 
   /// A member that does not answer may have data, too. They are not lost: restored data belong to no epoch, and lose
   /// every election to others.
-  private func livingMember(_ configuration: Configuration) -> String? {
+  private func livingMember(_ configuration: Configuration) -> Restoration.LivingMember? {
     let others: [(host: String, port: Int)] = otherMembers(configuration)
     let answers: Mailbox<(member: String, info: String)> = Mailbox()
     for (host, port) in others {
       mainLoop.execute { [self] in
         PeerQuestion.ask(
-          [["INFO", "replication"]], logins: configuration.memberLogin.map { [$0] } ?? [], host: host, port: port,
-          source: configuration.bindSourceAddress, identity: security.linkIdentity, withinMilliseconds: 2000,
-          on: mainLoop
-        ) { answers.post(("\(host):\(port)", $0?.first?.text ?? "")) }
+          [["INFO", "replication"], ["INFO", "persistence"]], logins: configuration.memberLogin.map { [$0] } ?? [],
+          host: host, port: port, source: configuration.bindSourceAddress, identity: security.linkIdentity,
+          withinMilliseconds: 2000, on: mainLoop
+        ) { replies in
+          answers.post(("\(host):\(port)", (replies ?? []).compactMap(\.text).joined(separator: "\n")))
+        }
       }
     }
     let field: String = configuration.ternDurability == .quorum ? "tern_history_epoch:" : "master_repl_offset:"
@@ -95,7 +97,12 @@ extension NodeHost {
       missing = arrived.isEmpty ? 0 : missing - arrived.count
       for (member, info) in arrived {
         let lines: [Substring] = info.split(whereSeparator: \.isNewline)
-        if lines.contains(where: { $0.hasPrefix(field) && Int64($0.dropFirst(field.count)) ?? 0 > 0 }) { return member }
+        func value(after prefix: String) -> String? {
+          lines.first { $0.hasPrefix(prefix) }.map { String($0.dropFirst(prefix.count)) }
+        }
+        guard let position: Int64 = value(after: field).flatMap({ Int64($0) }), position > 0 else { continue }
+        let claims: BackupClaims? = value(after: "tern_backup_restore_point:").flatMap(BackupClaims.init(restorePoint:))
+        return Restoration.LivingMember(address: member, restoredClaims: claims)
       }
     }
     return nil

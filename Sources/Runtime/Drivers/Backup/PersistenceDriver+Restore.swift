@@ -5,6 +5,20 @@ package import TernNode
 
 /// `tern-restore`: what to restore if the node is empty.
 struct Restoration {
+  /// Another member, which has the cluster's data.
+  struct LivingMember {
+    let address: String
+    /// What the member's data have of the backup that they were restored from, or nil if they were not restored.
+    let restoredClaims: BackupClaims?
+  }
+
+  /// Why the node restores nothing.
+  struct Objection {
+    let reason: String
+    /// The claims that come with the data that the node copies from its cluster instead.
+    var inheritedClaims: BackupClaims?
+  }
+
   /// For messages.
   let location: String
   let store: any ObjectStore
@@ -12,7 +26,7 @@ struct Restoration {
   /// start.
   let isOwnBackup: Bool
   /// Returns a member that has the cluster's data. Blocks.
-  let livingMember: () -> String?
+  let livingMember: () -> LivingMember?
 }
 
 extension BackupSettings {
@@ -36,7 +50,7 @@ extension PersistenceDriver {
       if configuration.appendonly { continueLog = try loadAOF(configuration) } else { try loadRDB(configuration) }
     }
     var restored: BackupClaims?
-    let objection: String? = try restoration.flatMap { restoration throws(StartError) in
+    let objection: Restoration.Objection? = try restoration.flatMap { restoration throws(StartError) in
       try self.objection(restoration, configuration, ownFile: ownFile)
     }
     if let restoration, objection == nil { restored = try restore(restoration, configuration) }
@@ -49,9 +63,10 @@ extension PersistenceDriver {
       if let restoration, let objection, restored == nil {
         core.log(
           configuration.backup.restoreTo.isEmpty ? .notice : .warning,
-          "Nothing is restored from \(restoration.location), since \(objection)")
+          "Nothing is restored from \(restoration.location), since \(objection.reason)")
       }
       claims.close(at: position, hasFiles: ownFile != nil)
+      if let inherited: BackupClaims = objection?.inheritedClaims { claims = inherited }
     }
     do throws(BackupError) { try file.write(restored ?? claims) } catch { core.log(.warning, "\(error)") }
     if restored != nil {
@@ -81,16 +96,18 @@ extension PersistenceDriver {
 
   /// A moment that cannot be read is an error now, and not only on the day when it is needed.
   private func objection(_ restoration: Restoration, _ configuration: Configuration, ownFile: String?)
-    throws(StartError) -> String?
+    throws(StartError) -> Restoration.Objection?
   {
     do throws(BackupError) {
       _ = try configuration.backup.target(now: core.now())
     } catch {
       throw StartError("Cannot restore from \(restoration.location): \(error)")
     }
-    if let ownFile { return "this node has data: \(ownFile)" }
-    if configuration.replicaof.address != nil { return "this node is a replica" }
-    return restoration.livingMember().map { "the cluster is alive at \($0)" }
+    if let ownFile { return Restoration.Objection(reason: "this node has data: \(ownFile)") }
+    if configuration.replicaof.address != nil { return Restoration.Objection(reason: "this node is a replica") }
+    guard let member: Restoration.LivingMember = restoration.livingMember() else { return nil }
+    return Restoration.Objection(
+      reason: "the cluster is alive at \(member.address)", inheritedClaims: member.restoredClaims)
   }
 
   /// Returns nil if there is no backup yet.

@@ -63,9 +63,15 @@ package struct BackupView {
     return isKept ? .continues : .ahead
   }
 
-  /// A predicate for the doctor; nil unless the backup fails.
+  var isFailing: Bool { error != nil }
+
+  /// A predicate for the doctor; nil unless the backup fails, or has not begun after a restore.
   var finding: String? {
-    guard error != nil else { return nil }
+    guard isFailing else {
+      guard node.backup.status.isObservingWriter else { return nil }
+      return "has not begun its backup, because it must first see that the previous writer has stopped. "
+        + "Do not stop it before tern_backup_status is ok"
+    }
     let problem: String = node.isReplica ? "could not continue the backup as the leader" : "cannot write its backup"
     return problem + ". See tern_backup_error in its INFO"
   }
@@ -77,6 +83,10 @@ package struct BackupView {
   /// Fields of INFO, with the prefix `tern_backup_`.
   var fields: [(String, String)] {
     guard node.backup.isOn else { return [] }
+    return statusFields + (node.backup.restorePoint.map { [("restore_point", $0)] } ?? [])
+  }
+
+  private var statusFields: [(String, String)] {
     let failure: [(String, String)] = error.map { [("error", oneLine($0))] } ?? []
     guard !node.isReplica else { return [("status", failure.isEmpty ? "ok" : "err"), ("writing", "0")] + failure }
     let status: BackupStatus = node.backup.status

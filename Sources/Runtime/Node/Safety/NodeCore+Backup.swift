@@ -41,8 +41,9 @@ extension NodeCore {
 
   // MARK: writing
 
-  package func startBackup(clock: @escaping @Sendable () -> Int64) {
+  package func startBackup(restorePoint: String?, clock: @escaping @Sendable () -> Int64) {
     setTime(clock())
+    backup.restorePoint = restorePoint
     backup.clock = clock
     backup.isOn = true
     // A replica's log begins with its link.

@@ -88,7 +88,7 @@ struct Preflight {
       }
     let lease: String? = node.readLeaseStanding.flatMap(LeaseReport.finding)
     let backup: String? = BackupView(node).finding
-    outlook.hasBackupFailure = backup != nil && !node.isReplica
+    outlook.hasBackupFailure = BackupView(node).isFailing && !node.isReplica
     let cautions: [String] = [node.housekeeping.writerWaits.finding(now: node.steadyTime), shortage, lease, backup]
       .compactMap(\.self)
     outlook.caution = cautions.isEmpty ? nil : cautions.joined(separator: ". It ")

@@ -201,6 +201,7 @@ extension Node.Configuration {
       ]
       if backup.restoresWhenEmpty { directives.append(("tern-restore", backup.location.path)) }
     }
+    if let restoreTime { directives.append(("tern-restore-to", restoreTime)) }
     guard let restore else { return directives }
     directives.append(("tern-restore", restore.location.store == nil ? restore.location.path : Self.restoreStore))
     if let moment = restore.moment {

@@ -138,6 +138,9 @@ extension Node {
       set { chosenPersistence = newValue }
     }
     private var chosenPersistence: Persistence?
+    /// The value of `TERN_RESTORE_TO`. It is not part of `restore`, so that it also applies if the program itself says
+    /// what to restore from.
+    var restoreTime: String?
     /// The settings of a continuous backup. If nil, the node uses the backup settings in `file`, or makes no backup.
     public var backup: Backup?
     /// The backup from which a node that starts empty takes its data.
@@ -258,12 +261,13 @@ extension Node.Configuration {
     }
     if let directory { try DirectoryCreation.create(directory, advice: DirectoryAdvice(setting: directorySetting)) }
     var configuration: TernNode.Configuration
-    let lines = self.lines + (try tlsLines() + clusterLines() + [text]).joined(separator: "\n") + "\n"
+    let generatedLines: String = self.lines + (try tlsLines() + clusterLines()).map { $0 + "\n" }.joined()
+    let lines: String = generatedLines + text + "\n"
     do throws(ConfigurationError) {
       let environment = ConfigurationFiles.environment(product: "Tern", modules: modules)
       configuration = try TernNode.Configuration.parse(Array(lines.utf8), environment: environment)
     } catch {
-      throw TernError(.configuration, error.description)
+      throw TernError(.configuration, Self.describe(error, afterGenerated: generatedLines))
     }
     configuration.isEmbedded = true
     configuration.directorySetting = directorySetting
@@ -280,6 +284,15 @@ extension Node.Configuration {
       throw TernError(.configuration, "\(promise.name): \(promise.reason)")
     }
     return configuration
+  }
+
+  /// Counts a mistake's line from the start of `text`, because the user never sees the lines that precede it.
+  private static func describe(_ error: ConfigurationError, afterGenerated generatedLines: String) -> String {
+    let generatedCount: Int = generatedLines.utf8.count { $0 == UInt8(ascii: "\n") }
+    guard case .fatal(let line?, let reason) = error.report, line.includedFrom == nil, line.number > generatedCount
+    else { return error.description }
+    let lineText: String = String(decoding: line.text, as: UTF8.self)
+    return "line \(line.number - generatedCount) of `text` (or TERN_TEXT), '\(lineText)': \(reason)"
   }
 
   /// The name by which the directory was set, for errors.
