@@ -10,11 +10,13 @@ internal import TernFormats
 /// An error of Tern: a code for programs, and a message for people.
 public struct TernError: Error, Hashable, Sendable, CustomStringConvertible {
   /// The kind of an error. New versions of Tern can add kinds, so a `switch` over a code needs a `default`.
-  public struct Code: RawRepresentable, Hashable, Sendable {
+  public struct Code: RawRepresentable, Hashable, Sendable, CustomStringConvertible {
     /// The code's name, for logs and metrics.
     public let rawValue: String
     /// Creates a code with the given name.
     public init(rawValue: String) { self.rawValue = rawValue }
+    /// The code's name.
+    public var description: String { rawValue }
 
     /// The key holds another kind of value.
     public static let wrongType = Code(rawValue: "wrongType")

@@ -27,7 +27,7 @@ extension Node {
   )
   static let deadlock: TernError = TernError(.reentrant, NodeHost.deadlock.line)
   @usableFromInline static let notRunning = TernError(
-    .notRunning, "the node is not running: call start() or run() first, and stop() last")
+    .notRunning, "the node is not running: it is shutting down, has stopped, or has not been started")
 
   /// Runs a transaction of several operations, or of one that may throw after it has changed something.
   ///

@@ -38,7 +38,8 @@ extension KeyspaceLeading {
         return try ExactForm.answer(value)
       }
       if let first { return first }
-      return try CommandValue.output(Value.self, in: Reply(answer), of: "the transaction '\(once.id)'")
+      let subject: String = "the id '\(once.id)' was used before, perhaps by a transaction with another type of result"
+      return try CommandValue.output(Value.self, in: Reply(answer), of: subject)
     }
   }
 

@@ -380,9 +380,9 @@ final class RecordSchema<Value: Record>: NamedSchema {
   var noIndexes: TernError {
     TernError(
       line:
-        "NOINDEX the indexes of '\(layout.name)' are not here: declare them with collection(\(Value.self).self) on "
-        + "every instance. On a Redis Cluster, queries need a ReadConsistency, and searches by words or vectors do "
-        + "not work")
+        "NOINDEX the indexes of '\(layout.name)' are not here: declare them by calling "
+        + "keyspace.records(\(Value.self).self) on every instance. On a Redis Cluster, queries need a ReadConsistency, "
+        + "and searches by words or vectors do not work")
   }
 }
 

@@ -23,7 +23,9 @@ extension Node.Configuration {
       throw TernError(.configuration, "a cluster with discovery always has a quorum")
     }
     if isQuorum, directory == nil, file == nil {
-      throw TernError(.configuration, "a cluster whose writes survive failovers needs a directory for its promises")
+      throw TernError(
+        .configuration, "a cluster whose writes survive failovers needs a directory: set `directory`, or TERN_DIRECTORY"
+      )
     }
     func quoted(_ words: [String]) -> String {
       words.map { QuotedArguments.quote(Array($0.utf8)) }.joined(separator: " ")
