@@ -70,7 +70,7 @@ extension Node {
       /// - a script that uses keys without naming them
       /// - a closure that makes more than 500 separate reads of plain keys, or of records that do not exist
       /// - changes in batches, loops over a query, snapshots, change feeds, and databases other than 0
-      /// - `observe`, `optimistic`, `runWithToken`, `explain` and `problems`
+      /// - `store.observe`, `optimistic`, `runWithToken`, `explain` and `problems`
       ///
       /// If the target is a single server, slots and hash tags do not matter, so the list has no obstacles about them.
       ///

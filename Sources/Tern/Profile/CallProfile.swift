@@ -14,9 +14,9 @@ internal import TernNode
 /// The table holds up to 1024 call sites, in about 2 MB that do not count towards `maxmemory`. Further call sites share
 /// the row `(other places)`. Calls without a known site, such as most commands of `node.leader`, go to `(no place)`.
 ///
-/// With `CLUSTER`, a member is reported as missing if it does not answer within two seconds, refuses the command, or
-/// runs a release without it. The console shows such members above its table. If RESETCALLS cannot reach a member, it
-/// returns an error, but still resets the other members.
+/// `RECORDS CALLS CLUSTER` and `RECORDS RESETCALLS CLUSTER` report a member as missing if it does not answer within two
+/// seconds, refuses the command, or runs a release without the command. The console shows such members above its table.
+/// If RESETCALLS cannot reach a member, it returns an error, but still resets the other members.
 package final class CallProfile: Sendable {
   /// Shorter runs never reach the slow log, whose threshold can only be read under the node's lock.
   static var slowNanosecondsMin: Int { 1_000_000 }

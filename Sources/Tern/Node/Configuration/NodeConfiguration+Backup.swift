@@ -112,8 +112,8 @@ extension Node.Configuration {
   /// About ten seconds after the last write, the backup becomes idle. It saves one more daily snapshot, and then
   /// uploads nothing until the next write.
   ///
-  /// After an outage of the store, the node uploads the missing writes from its memory or its append-only file. If
-  /// neither has those writes, the node uploads a new snapshot, and the backup has a gap.
+  /// If the backup's location was unreachable for a while, the node uploads the missing writes from its memory or its
+  /// append-only file. If neither has those writes, the node uploads a new snapshot, and the backup has a gap.
   ///
   /// To verify the backup, the node loads every key from it and replays its log. If the verification fails, the node
   /// uploads a new snapshot, and does not remove any older history.
