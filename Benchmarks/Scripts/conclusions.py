@@ -61,8 +61,10 @@ def service_ratios(rows: list[Row], *, mixes: str, peer: str, column: str, own_w
             if not own or own_way not in (None, way):
                 continue
             # The mixes that hardly write have only the peer's fastest way.
-            other: str = figures.get((mix, f"{peer}, {equal_way}")) or figures[mix, f"{peer}, {EQUAL_WAYS[peer]['procedure']}"]
-            ratios.append(median(own) / median(other))
+            fastest: str | None = figures.get((mix, f"{peer}, {EQUAL_WAYS[peer]['procedure']}"))
+            other: str | None = figures.get((mix, f"{peer}, {equal_way}"), fastest)
+            if other:
+                ratios.append(median(own) / median(other))
     return ratios
 
 
@@ -99,7 +101,7 @@ def server_comparisons(page: Page) -> list[Comparison]:
         return [median(row[name]) for row in rows]
 
     faults: str = "A leader that fails or goes silent"
-    pauses: list[float] = [median(row["Tern"]) / median(row["etcd"]) for row in page[faults][0]]
+    pauses: list[float] = [median(row["Tern"]) / median(row["etcd"]) for row in page[faults][0] if "etcd" in row]
     return [
         Comparison("rate of Redis commands, one at a time", "Throughput", peers, column("Throughput", "`-P 1`"), is_rate=True),
         Comparison("rate of Redis commands in pipelines of 16", "Throughput", peers, column("Throughput", "`-P 16`"), is_rate=True),
@@ -111,4 +113,6 @@ def server_comparisons(page: Page) -> list[Comparison]:
 
 
 def rows(page: Page) -> list[list[str]]:
-    return [comparison.cells() for comparison in service_comparisons(page) + server_comparisons(page)]
+    """Leaves out the comparisons with a peer that was not measured."""
+    comparisons: list[Comparison] = service_comparisons(page) + server_comparisons(page)
+    return [comparison.cells() for comparison in comparisons if comparison.ratios]

@@ -157,9 +157,9 @@ ABOUT_THE_RUN: str = """\
 A higher rate is better, and so is less time or memory. A difference below 10 % counts as level. *Valkey, Redis* means
 the better of the two. A range covers several rows of the linked section.
 
-`report.sh --short --documentation` has written the table and the sections below, with a plain release build. The
-network is loopback unless a section says otherwise. Servers and clients share two cores and one disk, so compare
-ratios, not absolute numbers. [README.md](README.md) explains the programs, and has further scripts for your own
+`report.sh --short --documentation` has written the table and the sections below. Unless a section says otherwise,
+the build is a plain release build, and the network is loopback. Servers and clients share two cores and one disk, so
+compare ratios, not absolute numbers. [README.md](README.md) explains the programs, and has further scripts for your own
 machine. [budget.txt](budget.txt) has the instructions of single calls.
 """
 
@@ -365,7 +365,7 @@ def main():
         replace(README, "\n" + readme_table(parts["A service"], parts.taken) + "\n")
     page.update(new)
     verdicts = conclusions.rows({heading: tables(text.split("\n")) for heading, text in page.items()})
-    overview = table(["figure", "peer", "Tern / peer", "Tern"], verdicts)
+    overview = table(["figure", "peer", "Tern / peer", "verdict"], verdicts)
     details = "".join("## %s\n\n%s\n\n" % (heading, page[heading]) for heading in SECTIONS if heading in page)
     replace(PAGE, f"\n{overview}\n{ABOUT_THE_RUN}\n{details}")
 

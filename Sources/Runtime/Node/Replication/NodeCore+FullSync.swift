@@ -60,8 +60,6 @@ extension NodeCore {
   /// A full sync is about to replace the data. The files are set aside unless the new data certainly contain them.
   private func keepDataThatMayBeUnique() {
     guard quorum != nil || !configuration.ternCluster.isEmpty, !holdsNothing || hasMadeRoom else { return }
-    // Restored data that were never part of an epoch have taken no writes, so their source still has all of them.
-    if let quorum, !isMixed, quorum.loaded.isRestored, quorum.historyEpoch == 0 { return }
     if let quorum, !isMixed, syncs.divergence == nil, let leader = quorum.ancestry.leader,
       leader.cluster == quorum.ancestry.lineage?.cluster,
       leader.continues(QuorumPosition(historyEpoch: quorum.historyEpoch, offset: engine.log.endOffset))
