@@ -85,8 +85,8 @@ extension Node {
       /// The reason why the target may have lost data since the switch, such as a restart of one of its servers, or nil
       /// if there is none. This node has then lost the same data, because it follows the target exactly.
       ///
-      /// The mirror also reports events that happened while Tern was not running. It cannot tell whether an event was
-      /// harmless, so it reports a planned restart too.
+      /// The mirror also reports restarts and failovers of the target that happened while Tern was not running,
+      /// including planned ones.
       ///
       /// | a primary of the target | what may be lost |
       /// |---|---|

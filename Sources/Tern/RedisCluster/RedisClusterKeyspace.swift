@@ -21,7 +21,8 @@ internal import TernTLS
 /// write in a failover. A transaction's closure runs in this process, on copies of its keys. See <doc:OnRedisCluster>.
 ///
 /// The records of a collection are spread over 120 slots, called buckets. So at most 120 shards hold records, and any
-/// further shards hold only other keys. Each write of a ``Reversible`` type first reads which version is final.
+/// further shards hold only other keys. Each write of a ``Reversible`` type first checks which version of the
+/// type has been made final.
 ///
 /// These rules apply to transactions:
 ///

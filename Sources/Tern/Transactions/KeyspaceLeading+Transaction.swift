@@ -38,7 +38,7 @@ extension KeyspaceLeading {
         return try ExactForm.answer(value)
       }
       if let first { return first }
-      let subject: String = "the id '\(once.id)' was used before, perhaps by a transaction with another type of result"
+      let subject: String = "the stored result of '\(once.id)' may come from a transaction with another result type"
       return try CommandValue.output(Value.self, in: Reply(answer), of: subject)
     }
   }

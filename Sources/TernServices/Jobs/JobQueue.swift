@@ -74,7 +74,7 @@ public struct JobQueue<Work: Job>: Sendable {
   /// nothing. The worker renews its lease for as long as a handler runs.
   ///
   /// If the worker has taken a job but gets no thread to start it, the job returns to the queue without using up an
-  /// attempt. The worker gives back only one job in this way, until it has started a job again.
+  /// attempt. The worker does this at most once until it next starts a job.
   ///
   /// At a graceful shutdown, running jobs may continue for `grace`, and are then cancelled. A cancelled job returns to
   /// the queue without using up an attempt, even if its handler returns without an error. With

@@ -24,4 +24,17 @@ import Testing
     #expect(closed(at: ("old", 5)) == "t 7 5 old" && closed(at: ("other", 5)) == nil && closed(at: nil) == nil)
     #expect(closed(at: ("any", 5), from: "398d200f87398501") == "* 0 5 any")
   }
+
+  @Test func `an inherited claim holds only for the leader of that cluster, also after a restart`() throws {
+    let name = "tern1-398d200f87398501-9201574244421eb8-1-0-0-241-266-1798371926728-1798371926728-0.log"
+    let tip = try #require(BackupObject(name: name))
+    let restorePoint = try #require(BackupClaims(restoredAt: tip).restorePoint)
+    let inherited = try #require(BackupClaims(inheriting: restorePoint, within: "abc"))
+    let claims = BackupClaims(text: inherited.text)
+    #expect(claims.claim(to: tip, leading: "abc") != nil)
+    #expect(claims.claim(to: tip, leading: "def") == nil)
+    #expect(claims.claim(to: tip, leading: "-") == nil)
+    #expect(claims.restorePoint == nil)
+    #expect(BackupClaims(inheriting: "a/b/c/d", within: "abc") == nil)
+  }
 }

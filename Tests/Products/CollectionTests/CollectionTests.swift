@@ -144,7 +144,7 @@ private struct Close: CustomCommand {
     try node.fill(tickets: 20)
     #expect(
       await failure { try await node.leader.run(Close(owner: "bob")) }.contains(
-        "collection(Account.self) on every instance"))
+        "records(Account.self) on every instance"))
     #expect(try tickets.where(\.state == .closed).count() == 0)
     _ = node.collection(Account.self)
     #expect(try await node.leader.run(Close(owner: "bob")) == 2)

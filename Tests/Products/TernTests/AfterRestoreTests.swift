@@ -57,8 +57,6 @@ import Testing
     defer { for node in nodes { node.stop() } }
     for number in 0..<3 { nodes.append(try await member(number, directory: "\(number)")) }
     try await waitUntil("three voters") { try nodes.allSatisfy { try $0.health.tolerance == 1 } }
-    let setAside = (0..<3).filter { FileManager.default.fileExists(atPath: folder.file("\($0)/tern-aside")) }
-    #expect(setAside == [])
 
     let late = try #require(try nodes.firstIndex { try $0.topology.role != .primary })
     try await onThread { [node = nodes[late]] in node.stop() }

@@ -6,12 +6,12 @@
 ///
 ///     <source>
 ///     claims
-///     <timeline> <generation> <end, or "open"> <replication id> …
+///     <timeline> <generation> <end, or "open"> <replication id> … [cluster=<cluster id>]
 ///
 /// In the older format 3, the file has only the first line, which claims every run of that source.
 package struct BackupClaims: Hashable, Sendable {
   /// States that the node has the writes of one run, up to the log offset `end`.
-  struct Claim: Hashable, Sendable {
+  package struct Claim: Hashable, Sendable {
     var timeline: String
     var generation: Int64
     /// The log offset up to which the node has the run's writes, or nil while the claim is *open* because the node
@@ -19,6 +19,8 @@ package struct BackupClaims: Hashable, Sendable {
     var end: Int64?
     /// The replication IDs under which the node's log uses the same offsets as the run.
     var replids: [String]
+    /// If set, the claim holds only while the node leads this cluster. The election proves that it has the data then.
+    var cluster: String?
 
     /// The claim that a file in format 3 implies. It matches every run of the source.
     static let wildcard: Claim = Claim(timeline: "*", generation: 0, end: nil, replids: [])
@@ -43,6 +45,8 @@ package struct BackupClaims: Hashable, Sendable {
   package private(set) var source: String?
   private var claims: [Claim] = []
 
+  private static let clusterPrefix: String = "cluster="
+
   package init() {}
 
   /// Creates the claims of a node that was restored from a backup whose last object was `tip`. The node claims all
@@ -53,20 +57,23 @@ package struct BackupClaims: Hashable, Sendable {
     claims = [Claim(timeline: tip.run.timeline, generation: tip.run.generation, end: tip.end, replids: [])]
   }
 
-  /// Parses a `restorePoint`. Returns nil if the text is malformed.
-  package init?(restorePoint: String) {
+  /// Creates the claims of an empty node that joins `cluster`, from the `restorePoint` of one of its members. Returns
+  /// nil if either text is malformed.
+  ///
+  /// Such a node does not restore, but copies the restored data from the cluster. Without a claim, it would refuse the
+  /// backup if it led before the cluster's first upload.
+  package init?(inheriting restorePoint: String, within cluster: String) {
     let parts: [Substring] = restorePoint.split(separator: "/")
-    guard parts.count == 4, Int64(parts[3]) != nil else { return nil }
+    guard parts.count == 4, !cluster.isEmpty, cluster.allSatisfy(\.isHexDigit) else { return nil }
     self.init(text: "\(parts[0])\nclaims\n\(parts[1...].joined(separator: " "))\n")
     guard self.restorePoint == restorePoint else { return nil }
+    for index in claims.indices { claims[index].cluster = cluster }
   }
 
-  /// The claim that a restore has given to this node, as `source/timeline/generation/end`, or nil if there is none.
-  ///
-  /// A member that starts late does not restore, but copies the restored data from its cluster. It therefore adopts
-  /// this claim from another member. Otherwise it would refuse the backup if it became the cluster's first writer.
+  /// The claim that the node's own restore has given it, as `source/timeline/generation/end`, or nil if there is none.
   package var restorePoint: String? {
-    guard let source, let claim = claims.first, let end = claim.end, claim.replids.isEmpty else { return nil }
+    guard let source, let claim = claims.first, let end = claim.end else { return nil }
+    guard claim.replids.isEmpty, claim.cluster == nil else { return nil }
     return "\(source)/\(claim.timeline)/\(claim.generation)/\(end)"
   }
 
@@ -81,14 +88,20 @@ package struct BackupClaims: Hashable, Sendable {
       let end: Int64? = Int64(words[2])
       let hasValidEnd: Bool = words[2] == "open" || end != nil
       guard let generation = Int64(words[1]), hasValidEnd else { continue }
+      let replids: [String] = words[3...].filter { !$0.hasPrefix(Self.clusterPrefix) }.map(String.init)
+      let clusterWord: Substring? = words[3...].first { $0.hasPrefix(Self.clusterPrefix) }
+      let cluster: String? = clusterWord.map { String($0.dropFirst(Self.clusterPrefix.count)) }
       claims.append(
-        Claim(timeline: String(words[0]), generation: generation, end: end, replids: words[3...].map(String.init)))
+        Claim(timeline: String(words[0]), generation: generation, end: end, replids: replids, cluster: cluster))
     }
   }
 
   package var text: String {
-    let lines: [String] = claims.map {
-      ([$0.timeline, "\($0.generation)", $0.end.map { "\($0)" } ?? "open"] + $0.replids).joined(separator: " ")
+    let lines: [String] = claims.map { claim in
+      var words: [String] =
+        [claim.timeline, "\(claim.generation)", claim.end.map { "\($0)" } ?? "open"] + claim.replids
+      if let cluster: String = claim.cluster { words.append(Self.clusterPrefix + cluster) }
+      return words.joined(separator: " ")
     }
     return ([source ?? "-", "claims"] + lines).joined(separator: "\n") + "\n"
   }
@@ -118,9 +131,12 @@ package struct BackupClaims: Hashable, Sendable {
   }
 
   /// Returns the latest closed claim that covers all writes of the backup up to its last object `tip`, if there is one.
-  func claim(to tip: BackupObject) -> Claim? {
+  ///
+  /// - Parameter cluster: The ID of the cluster that the node leads, or `-` without a quorum.
+  package func claim(to tip: BackupObject, leading cluster: String) -> Claim? {
     guard tip.run.source == source else { return nil }
-    return claims.last { $0.matches(tip.run) && ($0.end ?? -1) >= tip.end }
+    let usable: [Claim] = claims.filter { $0.cluster == nil || $0.cluster == cluster }
+    return usable.last { $0.matches(tip.run) && ($0.end ?? -1) >= tip.end }
   }
 
   /// Drops the closed claims on `run`. Call this when another node turns out to be still writing that run.

@@ -16,7 +16,8 @@ final class Takeover {
   enum Decision {
     /// It is too early to decide. The caller lists the store again after a short pause.
     case wait
-    /// The previous writer may still be running. The caller acts as for `wait`, but this pause lasts several seconds.
+    /// The previous writer may still be running. The caller retries as for `wait`, and reports the delay, which can
+    /// last several seconds.
     case observe
     /// The previous writer is idle. The caller removes `token` to wake that writer, and then asks for a new decision.
     /// If the removal fails, the caller shows `advice` to the operator.
@@ -107,7 +108,7 @@ final class Takeover {
     let isOwnRun: Bool = ownRuns.contains(tip.run)
     let isPromotedReplica: Bool = leadership.epoch == 0 && node.journal(\.hasFollowed) == true
     let relation: BackupRelation = relation(
-      to: tip, contents: tipContents, usesClaims: !isSameQuorum && !isPromotedReplica)
+      to: tip, contents: tipContents, leading: cluster, usesClaims: !isSameQuorum && !isPromotedReplica)
     let overrideAdvice: String =
       "To make this node's data the latest state instead: CONFIG SET tern-backup-replaces \(newest.name)"
     let advice: String =
@@ -170,11 +171,11 @@ final class Takeover {
   /// - Parameter usesClaims: Whether to consult the node's `BackupClaims` if its replication history does not show that
   ///   the node has all writes of the backup.
   private func relation(
-    to tip: BackupObject, contents: KnownBackupStore.IntactObject, usesClaims: Bool
+    to tip: BackupObject, contents: KnownBackupStore.IntactObject, leading cluster: String, usesClaims: Bool
   ) -> BackupRelation {
     var relation: BackupRelation = node.relation(to: tip, origin: contents.origin)
     let seemsToLackWrites: Bool = relation == .unrelated || relation == .behind
-    if usesClaims, seemsToLackWrites, let claim = claims.claim(to: tip) {
+    if usesClaims, seemsToLackWrites, let claim = claims.claim(to: tip, leading: cluster) {
       let claimedRelation: BackupRelation? = claim.replids.first.map {
         node.relation(to: tip, origin: BackupOrigin(replid: $0, cluster: "-"))
       }

@@ -101,8 +101,9 @@ extension NodeHost {
           lines.first { $0.hasPrefix(prefix) }.map { String($0.dropFirst(prefix.count)) }
         }
         guard let position: Int64 = value(after: field).flatMap({ Int64($0) }), position > 0 else { continue }
-        let claims: BackupClaims? = value(after: "tern_backup_restore_point:").flatMap(BackupClaims.init(restorePoint:))
-        return Restoration.LivingMember(address: member, restoredClaims: claims)
+        let claims: BackupClaims? = BackupClaims(
+          inheriting: value(after: "tern_backup_restore_point:") ?? "", within: value(after: "tern_cluster_id:") ?? "")
+        return Restoration.LivingMember(address: member, inheritedClaims: claims)
       }
     }
     return nil

@@ -8,8 +8,8 @@ struct Restoration {
   /// Another member, which has the cluster's data.
   struct LivingMember {
     let address: String
-    /// What the member's data have of the backup that they were restored from, or nil if they were not restored.
-    let restoredClaims: BackupClaims?
+    /// The claims that this node takes over from the member, or nil if the member was not restored.
+    let inheritedClaims: BackupClaims?
   }
 
   /// Why the node restores nothing.
@@ -107,7 +107,7 @@ extension PersistenceDriver {
     if configuration.replicaof.address != nil { return Restoration.Objection(reason: "this node is a replica") }
     guard let member: Restoration.LivingMember = restoration.livingMember() else { return nil }
     return Restoration.Objection(
-      reason: "the cluster is alive at \(member.address)", inheritedClaims: member.restoredClaims)
+      reason: "the cluster is alive at \(member.address)", inheritedClaims: member.inheritedClaims)
   }
 
   /// Returns nil if there is no backup yet.

@@ -65,12 +65,12 @@ package struct BackupView {
 
   var isFailing: Bool { error != nil }
 
-  /// A predicate for the doctor; nil unless the backup fails, or has not begun after a restore.
+  /// Completes the doctor's sentence "This node …". Nil unless the backup fails, or waits for the previous writer.
   var finding: String? {
     guard isFailing else {
       guard node.backup.status.isObservingWriter else { return nil }
       return "has not begun its backup, because it must first see that the previous writer has stopped. "
-        + "Do not stop it before tern_backup_status is ok"
+        + "Keep this node running until tern_backup_status is ok"
     }
     let problem: String = node.isReplica ? "could not continue the backup as the leader" : "cannot write its backup"
     return problem + ". See tern_backup_error in its INFO"

@@ -139,7 +139,7 @@ extension Node {
     }
     private var chosenPersistence: Persistence?
     /// The value of `TERN_RESTORE_TO`. It is not part of `restore`, so that it also applies if the program itself says
-    /// what to restore from.
+    /// what to restore from. A `moment` in `restore` overrides it.
     var restoreTime: String?
     /// The settings of a continuous backup. If nil, the node uses the backup settings in `file`, or makes no backup.
     public var backup: Backup?
