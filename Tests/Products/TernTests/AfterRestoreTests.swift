@@ -73,7 +73,8 @@ import Testing
   @Test func `a node that cannot begin its backup yet says so, and warns if it stops leading`() async throws {
     let store = try await backup(writerHasStopped: false)
     let log = Collected()
-    var configuration = Node.Configuration()
+    let port = try FreePorts.one()
+    var configuration = Node.Configuration(port: port)
     configuration.backup = .init(to: .store(store), restoresWhenEmpty: true)
     let node = try Node(
       configuration: configuration, logger: Logger(label: "test") { _ in CollectingHandler(collected: log) })
@@ -83,7 +84,7 @@ import Testing
       try "\(node.command("TERN", "DOCTOR"))".contains("has not begun its backup")
     }
     #expect(try info(node).contains("tern_backup_status:starting"))
-    _ = try node.command("REPLICAOF", "127.0.0.1", "\(try FreePorts.one())")
+    try TestClient(port: port).expectOK("REPLICAOF", "127.0.0.1", "\(try FreePorts.one())")
     try await waitUntil("the warning") {
       log.all.contains { $0.hasPrefix("warning") && $0.contains("before it could begin the backup") }
     }
