@@ -10,7 +10,7 @@ import Testing
 
   init() {
     let now: Int64 = host.now
-    host.core.startBackup { now }
+    host.core.startBackup(restorePoint: nil) { now }
     host.core.backup.status.isCurrent = true
     _ = host.core.backupLeadership(now: now)
     host.tick()
