@@ -60,6 +60,8 @@ public final class Node: Service, Sendable {
 
   /// Creates a node, and checks its configuration. The node opens no port and loads no data until it is started.
   ///
+  /// Without a `logger`, the node writes alarms, such as a failing backup, to standard error.
+  ///
   /// - Throws: ``TernError/Code/configuration`` for a setting that is not valid, ``TernError/Code/storage`` if the
   ///   directory cannot be made.
   public convenience init(configuration: Configuration = Configuration(), logger: Logger? = nil) throws(TernError) {
@@ -79,7 +81,7 @@ public final class Node: Service, Sendable {
     options.clock = clock
     options.tls = OpenSSLLibrary()
     log = logger.map { ProgramLog($0) }
-    if let log { options.log = log }
+    options.log = log ?? AlarmLog()
     options.onShutdown = { _ in ended.finish() }
     unwaited = settings.ternDurability == .quorum ? UnwaitedWrites(logger: logger) : nil
     logsUnwaitedWrites = unwaited != nil
