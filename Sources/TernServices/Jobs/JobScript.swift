@@ -252,7 +252,9 @@ private let syncing: String = """
       for _, id in ipairs(assigned(worker)) do
         local payload = not known[id] and call('HGET', data, id)
         if payload then
-          jobs[#jobs + 1] = {id, call('HGET', running(worker), id), payload, call('HGET', suspects, id) == worker}
+          local isSuspect = call('HGET', suspects, id) == worker
+          if isSuspect then setHistory(id, historyOf(id), now, 0) end
+          jobs[#jobs + 1] = {id, call('HGET', running(worker), id), payload, isSuspect}
         end
       end
     end

@@ -168,9 +168,17 @@ package struct SyncJobs: RunsWhenMemoryIsFull {
     for (id, attempt) in try db.assigned(running) where !known.contains(id) {
       guard let payload = try db.hget(keys.data, field: id, as: Bytes.self) else { continue }
       let isSuspect: Bool = try db.hget(keys.suspects, field: id, as: Bytes.self) == worker
+      // The worker starts the job only now, so the time since the lost delivery is no sign of its innocence.
+      if isSuspect { try noteStart(ofSuspect: id, db, keys) }
       jobs.append(JobDelivery(id: id, attempt: attempt, payload: payload, isSuspect: isSuspect ? true : nil))
     }
     return jobs
+  }
+
+  private func noteStart(ofSuspect id: Int, _ db: borrowing Writer, _ keys: JobKeys) throws {
+    var history = try SuspectHistory(of: id, keys: keys, in: db)
+    history.noteStart(at: db.unixMilliseconds)
+    try history.store(for: id, keys: keys, in: db)
   }
 
   /// Notes that this worker's suspect is still running, and removes the marks of jobs that are gone. Such marks remain
@@ -304,9 +312,7 @@ package struct SyncJobs: RunsWhenMemoryIsFull {
       }
       if var job: JobDelivery = chosen.first {
         try db.hset(keys.suspects, field: job.id, value: worker)
-        var history = try SuspectHistory(of: job.id, keys: keys, in: db)
-        history.noteStart(at: db.unixMilliseconds)
-        try history.store(for: job.id, keys: keys, in: db)
+        try noteStart(ofSuspect: job.id, db, keys)
         job.isSuspect = true
         jobs.append(job)
       }

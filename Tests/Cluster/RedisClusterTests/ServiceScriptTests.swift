@@ -122,6 +122,31 @@ import Testing
     #expect(try both(CountJobs(queue: "mails")) == JobCounts(dead: 1))
   }
 
+  @Test func `the wait for a lost delivery does not count as a suspect's run time`() throws {
+    try both(AddJob(queue: "mails", job: "mail"))
+    var observer = SyncJobs(queue: "mails", worker: "observer", lease: 1000)
+    observer.joins = true
+    observer.asksForWorkers = true
+    observer.takesSuspect = false
+    for run in 0..<2 {
+      var sync = SyncJobs(queue: "mails", worker: Bytes(run), lease: 1000)
+      sync.joins = true
+      sync.wanted = 1
+      sync.takesSuspect = run > 0
+      try both(sync)
+      for cluster in [native, scripted] {
+        for name in cluster.nodeNames { try cluster.moveClock(of: name, by: .seconds(1)) }
+      }
+      sync.known = []
+      sync.asksForWorkers = true
+      #expect(try both(sync).jobs.count == 1)
+      var heir = observer
+      heir.abandoned = try both(observer).workers
+      try both(heir)
+    }
+    #expect(try both(CountJobs(queue: "mails")) == JobCounts(dead: 1))
+  }
+
   @Test func `locks and rate limits`() throws {
     var random = SplitMix64(seed: 1)
     func pick(_ count: Int) -> Int { .random(in: 0..<count, using: &random) }
