@@ -30,7 +30,8 @@ package struct JobTrial {
   private var trial: Trial
   private var instances: [Instance] = []
   private var orders = 0
-  /// By job: the dead workers that had it, perhaps without knowing.
+  /// By job: the attempts whose worker was taken for dead. A worker that missed all answers can join again, so the same
+  /// worker can have several.
   private var deaths: [Int: Set<Bytes>] = [:]
   private var names = 0
   private var retries = JobRetries(attempts: 8, first: .milliseconds(100), longest: .seconds(1))
@@ -145,8 +146,8 @@ package struct JobTrial {
   private mutating func noteJobs(of worker: Bytes) {
     let key: Bytes = JobKeys(Self.queue).running(worker)
     for instance in trial.cluster.instances {
-      for id in (try? instance.read { try $0.hkeys(key) }) ?? [] {
-        deaths[id.as(Int.self) ?? 0, default: []].insert(worker)
+      for (id, attempt) in (try? instance.read { try $0.hgetall(key) }) ?? [:] {
+        deaths[id.as(Int.self) ?? 0, default: []].insert(attempt)
       }
     }
   }
