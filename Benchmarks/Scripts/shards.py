@@ -65,11 +65,12 @@ def main():
     servers.exit_on_sigterm()
     setups = [(3, options.records // 10)] + [(shards, options.records) for shards in (1, 3, 6)]
     columns = [measure(options, *setup) for setup in setups]
-    titles = ["%d shards, %d records" % setup for setup in setups]
+    titles = ["%d %s, %d records" % (shards, "shard" if shards == 1 else "shards", records) for shards, records in setups]
     rows = [[name] + [column[name] for column in columns] for name in columns[0]]
-    text = "%s; %s. Operations: requests; µs of all servers; median µs of the call (the slowest).\n\n" % (
-        servers.version_of(options.server), servers.machine())
-    text += "".join("| %s |\n" % " | ".join(row) for row in [[""] + titles, ["---"] * (len(titles) + 1)] + rows)
+    text = "Servers of version %s; %s.\n" % (servers.version_of(options.server), servers.machine())
+    text += "The cell of a call has the scripts that it sends, the processor µs of all servers, and its median µs (the slowest).\n\n"
+    text += "| | %s |\n|%s\n" % (" | ".join(titles), "---|" * (len(titles) + 1))
+    text += "".join("| %s |\n" % " | ".join(row) for row in rows)
     servers.write_report(options.out, "shards", text, [""] + titles, rows)
 
 

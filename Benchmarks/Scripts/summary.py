@@ -313,7 +313,9 @@ Tern gains least with subqueries, since it builds and counts a range for each of
 """,
     "Records on a Redis Cluster": lambda parts: f"""
 `shards.py`: tickets with a partition index and two more indexes, one client, and medians of three rounds. All shards
-share two cores. So the table shows what a call costs, and cannot show a gain from more shards.
+share two cores. So the table shows what a call costs, and cannot show a gain from more shards. `own-page` reads a page
+of one partition, while `page` and `count` read the whole collection. *copy* and *switch* are the two steps in which a
+node moves its records to the shards.
 
 {whole(parts["Shards"])}
 
