@@ -68,7 +68,7 @@ def main():
     titles = ["%d %s, %d records" % (shards, "shard" if shards == 1 else "shards", records) for shards, records in setups]
     rows = [[name] + [column[name] for column in columns] for name in columns[0]]
     text = "Servers of version %s; %s.\n" % (servers.version_of(options.server), servers.machine())
-    text += "The cell of a call has the scripts that it sends, the processor µs of all servers, and its median µs (the slowest).\n\n"
+    text += "Each call shows: scripts sent; processor time of all servers; median duration (slowest). Times are in µs.\n\n"
     text += "| | %s |\n|%s\n" % (" | ".join(titles), "---|" * (len(titles) + 1))
     text += "".join("| %s |\n" % " | ".join(row) for row in rows)
     servers.write_report(options.out, "shards", text, [""] + titles, rows)

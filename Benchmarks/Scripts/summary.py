@@ -314,14 +314,14 @@ Tern gains least with subqueries, since it builds and counts a range for each of
     "Records on a Redis Cluster": lambda parts: f"""
 `shards.py`: tickets with a partition index and two more indexes, one client, and medians of three rounds. All shards
 share two cores. So the table shows what a call costs, and cannot show a gain from more shards. `own-page` reads a page
-of one partition, while `page` and `count` read the whole collection. *copy* and *switch* are the two steps in which a
-node moves its records to the shards.
+of one partition, while `page` and `count` read the whole collection. To move to the shards, a node first copies its
+records (*copy*), and then changes over to the shards (*switch*). Writes pause during a part of the switch.
 
 {whole(parts["Shards"])}
 
 A collection has 120 buckets, so it can use at most 120 shards. With 100 shards, the busiest shard has two buckets.
-Together, those shards then carry 60 times the records and the partitioned calls of one shard. A query of the whole
-collection visits every bucket, so more shards do not make it cheaper.
+So 100 shards hold 60 times as many records as one shard, and serve 60 times as many calls within partitions. A query
+of the whole collection visits every bucket, so more shards do not make it cheaper.
 """,
 }
 
