@@ -30,8 +30,8 @@ package struct JobTrial {
   private var trial: Trial
   private var instances: [Instance] = []
   private var orders = 0
-  /// By job: the attempts whose worker was taken for dead. A worker that missed all answers can join again, so the same
-  /// worker can have several.
+  /// For each job id, the attempts that ended because their worker was declared dead. Attempts are counted rather than
+  /// workers, since a worker that was only unreachable can rejoin, get the same job, and be declared dead again.
   private var deaths: [Int: Set<Bytes>] = [:]
   private var names = 0
   private var retries = JobRetries(attempts: 8, first: .milliseconds(100), longest: .seconds(1))
