@@ -47,8 +47,8 @@ class Comparison(NamedTuple):
 
 
 def median(cell: str) -> float:
-    """The first number of a cell such as `1.48 (1.32-1.63)` or `0.19, 0.22`."""
-    return float(cell.split()[0].rstrip(","))
+    """The first number of a cell such as `1.48 (1.32-1.63)`."""
+    return float(cell.split()[0])
 
 
 def service_ratios(rows: list[Row], *, mixes: str, peer: str, column: str, own_way: str | None = None) -> list[float]:

@@ -195,7 +195,9 @@ def main() -> None:
         terns: list[Tern] = [Tern(stack, program, arguments.articles * factor) for factor in ((1, 10) if arguments.tenfold else (1,))]
         peer = Postgres(stack, terns[0].folder)
         columns: list[str] = ["list", "total", "Tern", "PostgreSQL", "Tern / PostgreSQL"]
-        columns += ["Tern, tenfold", "tenfold / Tern"] if arguments.tenfold else []
+        if arguments.tenfold:
+            more_articles: int = 10 * arguments.articles
+            columns += [f"Tern, {more_articles} articles", f"{more_articles} / {arguments.articles} articles"]
         print(f"Processor milliseconds: the median of {10 * arguments.rounds} calls, and in brackets the slowest.\n")
         print(f"| {' | '.join(columns)} |\n{'|---' * len(columns)}|")
         for title in LISTS:

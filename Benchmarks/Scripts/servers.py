@@ -102,7 +102,7 @@ def version_of(path):
 
 def machine():
     model = next((line.split(":", 1)[1].strip() for line in open("/proc/cpuinfo") if line.startswith("model name")), "unknown processor")
-    return "%s, %d of them, Linux %s" % (model, os.cpu_count(), os.uname().release)
+    return "%s, %d cores, Linux %s" % (model, os.cpu_count(), os.uname().release)
 
 
 def raise_file_limit():

@@ -67,7 +67,8 @@ def main():
     columns = [measure(options, *setup) for setup in setups]
     titles = ["%d %s, %d records" % (shards, "shard" if shards == 1 else "shards", records) for shards, records in setups]
     rows = [[name] + [column[name] for column in columns] for name in columns[0]]
-    text = "Servers of version %s; %s.\n" % (servers.version_of(options.server), servers.machine())
+    name = servers.names_of(options.server)[0].capitalize()
+    text = "The shards are %s %s; %s.\n" % (name, servers.version_of(options.server), servers.machine())
     text += "Each call shows: scripts sent; processor time of all servers; median duration (slowest). Times are in µs.\n\n"
     text += "| | %s |\n|%s\n" % (" | ".join(titles), "---|" * (len(titles) + 1))
     text += "".join("| %s |\n" % " | ".join(row) for row in rows)

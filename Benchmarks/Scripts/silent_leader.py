@@ -155,7 +155,7 @@ def main() -> None:
         stores["etcd"] = (options.rounds, lambda: etcd_cluster(options.etcd, network))
     if options.valkey:
         stores["Valkey"] = (options.valkey_rounds, lambda: resp_cluster(options.valkey, network, is_tern=False))
-    print(f"Seconds without a write: the median, and the longest. {machine()}.\n")
+    print(f"Seconds without a write: the median, and in brackets the longest of several rounds. {machine()}.\n")
     print("| fault | " + " | ".join(stores) + " |\n|---|" + "---|" * len(stores))
     try:
         network.enter("control")
@@ -166,7 +166,8 @@ def main() -> None:
                 for _ in range(rounds):
                     with start() as cluster:
                         pauses.append(pause_after(fault, cluster, network))
-                cells.append(f"{statistics.median(pauses):.2f}, {max(pauses):.2f}")
+                longest: str = f" ({max(pauses):.2f})" if rounds > 1 else ""
+                cells.append(f"{statistics.median(pauses):.2f}{longest}")
             print(f"| {fault} | " + " | ".join(cells) + " |", flush=True)
     finally:
         network.close()
