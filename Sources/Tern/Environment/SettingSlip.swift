@@ -1,7 +1,7 @@
 internal import TernDrivers
 internal import TernNode
 
-/// A likely mistake in the environment.
+/// A likely mistake in the environment, or in the properties of a configuration.
 ///
 /// It is judged when the node is created, by the complete configuration: a program may read `TERN_DIR` itself, and set
 /// the directory.
@@ -41,12 +41,23 @@ extension Node.Configuration {
       let hints: [String] = slips.compactMap { if case .isSet = $0.excuse { $0.text } else { nil } }
       throw hints.isEmpty ? error : TernError(error.code, ([error.message] + hints).joined(separator: ". "))
     }
-    let judged: [SettingSlip] = slips.map { slip in
+    let judged: [SettingSlip] = (slips + propertySlips).map { slip in
       slip.excuse.map { holds($0, in: settings) } == true ? SettingSlip(slip.excusedReaction, slip.text) : slip
     }
     let refusals: [String] = judged.filter { $0.reaction == .refuse }.map(\.text)
     guard refusals.isEmpty else { throw TernError(.configuration, refusals.joined(separator: ". ")) }
     return (settings, judged.filter { $0.reaction != .ignore })
+  }
+
+  /// A contradicted `persistence` only warns, since programs that set both it and `file` must keep starting.
+  private var propertySlips: [SettingSlip] {
+    guard let chosenPersistence, let file else { return [] }
+    let finding: String =
+      """
+      `persistence` has no effect, because the configuration file \(file) decides how data are stored, and says \
+      something else: set 'appendonly', 'appendfsync' and 'save' there
+      """
+    return [SettingSlip(.warn, finding, unless: .fileAgrees(chosenPersistence))]
   }
 
   private func holds(_ excuse: SettingSlip.Excuse, in settings: TernNode.Configuration) -> Bool {

@@ -104,6 +104,18 @@ import Testing
     #expect(try warnings(.init(environment: variables)).isEmpty)
   }
 
+  @Test func `a program is warned when its file overrules the persistence that it has chosen`() throws {
+    let folder = try TemporaryDirectory()
+    var configuration = Node.Configuration(directory: folder.path, persistence: .appendOnly(.always))
+    configuration.file = folder.file("conf")
+
+    try folder.write(Array("maxmemory 100mb\n".utf8), to: "conf")
+    #expect(try warnings(configuration).map { $0.contains("`persistence` has no effect") } == [true])
+
+    try folder.write(Array("appendonly yes\nappendfsync always\n".utf8), to: "conf")
+    #expect(try warnings(configuration).isEmpty)
+  }
+
   #if Configuration
     @Test func `a reader's common slips are named, and its flags are read`() throws {
       let reader: ConfigReader = ConfigReader(provider: InMemoryProvider(values: ["join": "peers"]))

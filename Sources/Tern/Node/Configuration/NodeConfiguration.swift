@@ -129,7 +129,8 @@ extension Node {
     public var directory: String?
     /// How the node stores its data on disk. Without a ``directory``, the default is `.none`. With a directory, the
     /// default is `.appendOnly(.always)` in a cluster with discovery, and otherwise `.appendOnly(.everySecond)`. If
-    /// there is a ``file``, its directives decide instead.
+    /// there is a ``file``, its directives decide instead, and the node logs a warning if they contradict a value that
+    /// you have set here.
     public var persistence: Persistence {
       get {
         let sync: Persistence.Sync = cluster?.discovery == nil ? .everySecond : .always
@@ -137,7 +138,8 @@ extension Node {
       }
       set { chosenPersistence = newValue }
     }
-    private var chosenPersistence: Persistence?
+    /// The value that was assigned to `persistence`, or nil while the default applies.
+    private(set) var chosenPersistence: Persistence?
     /// The value of `TERN_RESTORE_TO`. It is not part of `restore`, so that it also applies if the program itself says
     /// what to restore from. A `moment` in `restore` overrides it.
     var restoreTime: String?
