@@ -63,7 +63,7 @@ enum CommandDocument {
   static var text: String {
     var out = """
       \(heading)
-      Tern supports the following commands. If a command is newer than Redis 7.2, its origin stands in parentheses.
+      Tern supports the following commands. For a command newer than Redis 7.2, parentheses give its first release.
       `COMMAND DOCS` describes the arguments and the cost of each command.
 
       | for | commands |

@@ -52,7 +52,9 @@ enum DirectiveDocument {
     "tern-aside-size": ("Bytes of damaged or replaced files kept in `tern-aside`", "Persistence"),
     "tern-backup-dir": ("Folder or rclone remote of the continuous backup", "Backups"),
     "tern-backup-keep": ("History to keep, in seconds or like `7d`; 0: no limit", "Backups"),
-    "tern-backup-replaces": ("The timeline that this node may supersede", "Troubleshooting"),
+    "tern-backup-replaces": (
+      "The existing backup that this node may take over; the error message gives the value", "Troubleshooting"
+    ),
     "tern-backup-size": ("Bytes beyond which the oldest history is removed; 0: no limit", "Backups"),
     "tern-backup-verify-interval": (
       "Seconds between verifications of the backup; 0: only after each snapshot", "Backups"
@@ -64,12 +66,14 @@ enum DirectiveDocument {
     "tern-console-writes": ("Lets viewers of the console change data and settings", "Console"),
     "tern-copies": ("Members that must have a write; 0: more than half", "ClusterModes"),
     "tern-durability": ("Whether replies wait for a quorum; `tern-join` implies `quorum`", "ClusterModes"),
-    "tern-election-timeout": ("Milliseconds until a silent leader is replaced; 0: measured, from 600", "Durability"),
+    "tern-election-timeout": (
+      "Milliseconds until a silent leader is replaced; 0: adaptive, at least 600", "Durability"
+    ),
     "tern-elections": ("Whether the members or the sentinels elect the leader", "ClusterModes"),
     "tern-forward": ("Followers pass their clients' writes on to the leader", "Clients"),
     "tern-join": ("Names or addresses by which the instances find each other", "Clusters"),
-    "tern-keep-seat": ("When most voters stop, the cluster waits for their directories", "Deploying"),
-    "tern-lease": ("Milliseconds that followers wait for a silent leader before voting", "Durability"),
+    "tern-keep-seat": ("When most voters stop, the cluster waits for them to return with their data", "Deploying"),
+    "tern-lease": ("Milliseconds of the leader's lease, during which no election can begin", "Durability"),
     "tern-read-leases": ("With `tern-join`, followers read the latest data without asking the leader", "Durability"),
     "tern-member": ("The `host:port` at which the other members reach this one", "Deploying"),
     "tern-members": ("A fixed list of all members, instead of `tern-join`", "ClusterModes"),
@@ -87,7 +91,7 @@ enum DirectiveDocument {
     "tern-safe-start": ("Keeps a primary that restarts empty from emptying its replicas", "Replication"),
     "tern-script-memory-limit": ("Bytes for all scripts and their values", "Limits"),
     "tern-script-time-limit": (
-      "Milliseconds until a script is stopped and undone; 0: no limit, or 10 s in a cluster", "Scripts"
+      "Milliseconds until a script is stopped and undone; 0: no limit, or 10 s with several members", "Scripts"
     ),
     "tern-script-undo-on-error": ("Undoes the writes of every script that fails", "Scripts"),
     "tern-sentinel-down-after": ("Milliseconds of silence until a node counts as down", "ClusterModes"),

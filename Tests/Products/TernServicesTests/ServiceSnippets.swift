@@ -17,7 +17,7 @@ private struct Publish: CustomCommand {
   var text: String
   var fence: Fence
   func run(_ db: borrowing Writer) throws -> Bool {
-    try db.require(fence)  // throws if another has the lock by now
+    try db.require(fence)  // throws if another task now holds the lock
     try db.set("report", text)
     return true
   }
@@ -51,7 +51,7 @@ private func fetchPrice(_ item: String) async throws -> Price { Price(cents: 7) 
 private func sendReport(for slot: Date) async throws {}
 private func removeOldFiles() async throws {}
 private func send(_ mail: Mail) async throws {}
-private func store(_ price: Price) async throws {}
+private func save(_ price: Price) async throws {}
 private func priceUpdates() -> AsyncThrowingStream<Price, any Error> { AsyncThrowingStream { $0.finish() } }
 private func refusal(_ headers: [(name: String, value: String)]) {}
 
@@ -114,7 +114,7 @@ private func refusal(_ headers: [(name: String, value: String)]) {}
     let services = Services(node.keyspace, logger: logger)
     func leading() {
       let feed = services.leading("price feed") { fence in
-        for try await price in priceUpdates() { try await store(price) }
+        for try await price in priceUpdates() { try await save(price) }
       }
       let group = ServiceGroup(services: [node, feed], logger: logger)
       _ = group

@@ -14,7 +14,7 @@ struct ShowPage: Encodable, Equatable {
   var title: String, seatsLeft: Int, latestGuests: [String]
 }
 
-/// The store is that of a `Node` in production, and of a simulated instance in tests.
+/// In production, `store` comes from a `Node`. In tests, it comes from a simulated instance.
 struct BoxOffice: Sendable {
   let store: TernKeyspace
   let shows: TernRecords<Show>, bookings: TernRecords<Booking>
