@@ -12,7 +12,7 @@
 # and builds PostgresService.
 #
 #   (no option)      more than two hours
-#   --short          fewer rounds and smaller sizes: about 100 minutes
+#   --short          fewer rounds and smaller sizes: about 85 minutes after the build
 #   --full           also the parts that Measurements.md leaves out, and 10 million keys and elements in stress.py: an hour more
 #   --quick          only checks that everything works
 #   --again PATTERN  runs only the parts whose headings match, and keeps the others of an existing report

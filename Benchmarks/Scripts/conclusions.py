@@ -83,6 +83,7 @@ def service_comparisons(page: Page) -> list[Comparison]:
     return [
         rate("greatest rate of a service that mostly reads", mixes="BE", column="greatest / Valkey"),
         rate("greatest rate of a service that writes much", mixes="AT", column="greatest / Valkey"),
+        rate("rate of a service that mostly reads, with p99 below 20 ms", mixes="BE", column="bounded / Valkey"),
         rate("rate of a service that writes much, with p99 below 20 ms", mixes="AT", column="bounded / Valkey"),
         rate("greatest rate of a service", mixes="ABET", column="greatest / Valkey", peer="PostgreSQL"),
         latency("median time of a read", mixes="ABE", column="read p50 ms"),

@@ -179,6 +179,9 @@ and may see writes that a failover undoes. PostgreSQL keeps a row locked until i
 the updates of the hottest record.
 
 {whole(parts["A service"])}
+
+Do not read much into a single p99. If the machine or its disk pauses once for a few hundred milliseconds, that pause
+delays more than 1 % of a row's calls.
 """,
     "The service on a slower disk": lambda parts: f"""
 Every sync takes at least 2 ms, as on many network volumes.
@@ -192,7 +195,8 @@ rate limiter. Syncs and rounding add a tenth or two; larger fractions are waits 
 {whole(parts[ROUND_TRIPS])}
 """,
     "The service on loopback": lambda parts: f"""
-There is no delay and no relay. In rows with `leader` or `follower` in their names, all tasks run on that instance.
+There is no delay and no relay. Tern writes with closures, and Valkey with scripts, which are its fastest way.
+In rows with `leader` or `follower` in their names, all tasks run on that instance.
 
 {whole(parts["A service on loopback"])}
 """,
