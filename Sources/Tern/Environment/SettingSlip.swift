@@ -49,13 +49,13 @@ extension Node.Configuration {
     return (settings, judged.filter { $0.reaction != .ignore })
   }
 
-  /// A contradicted `persistence` only warns, since programs that set both it and `file` must keep starting.
+  /// Warns if `file` overrules `persistence`. A refusal would break existing programs that set both.
   private var propertySlips: [SettingSlip] {
     guard let chosenPersistence, let file else { return [] }
     let finding: String =
       """
-      `persistence` has no effect, because the configuration file \(file) decides how data are stored, and says \
-      something else: set 'appendonly', 'appendfsync' and 'save' there
+      `persistence` has no effect while `file` is set, and the node stores its data differently: set 'appendonly', \
+      'appendfsync' and 'save' in \(file)
       """
     return [SettingSlip(.warn, finding, unless: .fileAgrees(chosenPersistence))]
   }

@@ -168,8 +168,8 @@ package struct SyncJobs: RunsWhenMemoryIsFull {
     for (id, attempt) in try db.assigned(running) where !known.contains(id) {
       guard let payload = try db.hget(keys.data, field: id, as: Bytes.self) else { continue }
       let isSuspect: Bool = try db.hget(keys.suspects, field: id, as: Bytes.self) == worker
-      // The first delivery was lost, so the job starts only now. If the wait counted as run time, a crash right after
-      // the start would look like a late one, and the job would be allowed to crash one more instance.
+      // The first delivery was lost, so the job starts only now. Reset its start time, because a crash soon after the
+      // start counts more heavily against a job than a later crash.
       if isSuspect { try noteStart(ofSuspect: id, db, keys) }
       jobs.append(JobDelivery(id: id, attempt: attempt, payload: payload, isSuspect: isSuspect ? true : nil))
     }
