@@ -89,7 +89,7 @@ def service_comparisons(page: Page) -> list[Comparison]:
         latency("median time of a read", mixes="ABE", column="read p50 ms"),
         latency("median time of a write by a closure", mixes="AT", column="write p50 ms", own_way="closure"),
         latency("median time of a write by a procedure", mixes="AT", column="write p50 ms", own_way="procedure"),
-        latency("p99 of a transfer's time", mixes="T", column="write p99 ms"),
+        latency("p99 of a write's time in a service that writes much", mixes="AT", column="write p99 ms"),
     ]
 
 
@@ -108,6 +108,8 @@ def server_comparisons(page: Page) -> list[Comparison]:
         Comparison("rate of Redis commands in pipelines of 16", "Throughput", peers, column("Throughput", "`-P 16`"), is_rate=True),
         Comparison("processor time for a value of 1 MB", "Large values", peers, column("Large values", "CPU", ending="1024 KB"),
                    is_rate=False),
+        Comparison("rate of commands with values of 64 KB, in pipelines of 16", "Large values", peers,
+                   column("Large values", "`-P 16`", ending="64 KB"), is_rate=True),
         Comparison("memory of a large dataset", "Memory", peers, column("Memory", "ratio"), is_rate=False),
         Comparison("time without writes after a leader fails", faults, "etcd", pauses, is_rate=False),
     ]
