@@ -88,7 +88,8 @@ enum ServerProgram {
     A server for Redis clients. It reads the configuration and the data files of redis-server.
 
     Start a server:
-      tern-server                                   on port 6379, with its data in this directory
+      tern-server                                   on port 6379, with a synced log in this directory
+      tern-server --save ''                         in memory only
       tern-server --port 6380 --dir /var/lib/tern   every directive of redis.conf is an option
       tern-server redis.conf --loglevel verbose     options override the file
       tern-server --port 6381 --replicaof 127.0.0.1 6380
@@ -106,11 +107,10 @@ enum ServerProgram {
       tern-server --port 6380 --restore /mnt/backup --restore-to '10m ago' --restore-read-only
 
     Run a cluster, with the same command on every machine:
-      tern-server --tern-join NAME --tern-size 3 --appendonly yes --requirepass SECRET --masterauth SECRET
+      tern-server --tern-join NAME --requirepass SECRET
       tern-server --doctor HOST[:PORT]              says whether it is safe; the password is in REDISCLI_AUTH
       tern-server --ready HOST[:PORT]               for probes: fails while that instance catches up
-      tern-server --ready-strict HOST[:PORT]        for deploys that replace machines: also fails while it waits for \
-    others
+      tern-server --ready-strict HOST[:PORT]        also fails while it waits for other instances to start
       tern-server --alive HOST[:PORT]               fails only if the process hangs
 
     Move the records of a Swift program, as CSV or JSON lines (--import alone lists the options):

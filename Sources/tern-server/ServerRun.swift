@@ -50,6 +50,7 @@ final class ServerRun: @unchecked Sendable {
     listen { () throws(ListenError) in try host.start() }
     openConsole(host)
     say(.notice, role, "Server initialized")
+    explainLog()
     let ignored: [String] = configuration.ignoredDirectivesSet + configuration.ignoredModuleSettings
     if !ignored.isEmpty { say(.notice, role, "Directives without effect here: \(ignored.joined(separator: " "))") }
     for warning in UnreadVariables.warnings(for: configuration) { say(.warning, role, warning) }
@@ -62,6 +63,17 @@ final class ServerRun: @unchecked Sendable {
       fail("Fatal: the thread that loads the data can't be created")
     }
     serveSignals(host)
+  }
+
+  /// Redis does not sync each write by default, so its users need to learn why writes take longer here.
+  private func explainLog() {
+    guard configuration.appendonly, !configuration.states("appendfsync") else { return }
+    say(
+      .notice, role,
+      """
+      Each write is synced to the append-only log before its reply. For more speed and less safety, set \
+      'appendfsync everysec', or turn the log off with 'appendonly no'.
+      """)
   }
 
   private func loadUsers(_ host: NodeHost) {
@@ -266,7 +278,7 @@ final class ServerRun: @unchecked Sendable {
     """
 
         Try it:    redis-cli set greeting hello
-        Stop it:   Ctrl-C saves the data in \(FilePaths.join(configuration.dir.path, configuration.dbfilename))
+        Stop it:   Ctrl-C; the data stay in \(configuration.dir.path)
         Options:   tern-server --help
 
     """

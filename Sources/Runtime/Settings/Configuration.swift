@@ -91,15 +91,13 @@ package struct Configuration: Sendable {
   package var keyLoadDelay = 0
 
   // MARK: Append-only file
+  /// A starting node turns it on unless its user has said otherwise: see `Configuration+Defaults.swift`.
   package var appendonly = false
+  /// Nobody has asked for the log, so an earlier run with the same settings may have had none. Not a directive.
+  package var isLogByDefault: Bool = false
   package var appendfilename = "appendonly.aof"
   package var appenddirname = "appendonlydir"
-  /// With `tern-join`, a member syncs before it acknowledges, unless its user has chosen otherwise.
-  package var appendfsync: AppendFsync {
-    get { chosenAppendfsync ?? (discovers && appendonly ? .always : .everysec) }
-    set { chosenAppendfsync = newValue }
-  }
-  private(set) var chosenAppendfsync: AppendFsync?
+  package var appendfsync: AppendFsync = .always
   package var noAppendfsyncOnRewrite = false
   /// The growth since the last rewrite, in percent, that starts another one; zero means never.
   package var autoAofRewritePercentage = 100
@@ -259,6 +257,9 @@ package struct Configuration: Sendable {
 
   /// The directives that a file or the command line contains.
   package var givenDirectives: [String] { given.sorted().map { Directive.table[$0].name } }
+
+  /// Whether a file or the command line contains this directive, even with its default value.
+  package func states(_ name: String) -> Bool { Directive.index(named: name.utf8).map(given.contains) ?? false }
 }
 
 /// The channels that a new user may use.

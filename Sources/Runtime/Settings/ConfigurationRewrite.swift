@@ -40,8 +40,7 @@ package struct ConfigurationRewrite: Sendable {
       var lines =
         isSentinel && directive.name == "save" || !isSaved(directive, of: configuration)
         ? [] : directive.lines(configuration)
-      let hasOtherDefault: Bool = directive.name == "appendfsync" && configuration.discovers
-      if configuration.isWrittenWhole || hasOtherDefault { for i in lines.indices { lines[i].isForced = true } }
+      if configuration.isWrittenWhole { for i in lines.indices { lines[i].isForced = true } }
       rewrite.replace(directive.name, with: lines)
     }
     // The users of a sentinel stay as they are in the file.
@@ -57,7 +56,6 @@ package struct ConfigurationRewrite: Sendable {
   private static func isSaved(_ directive: Directive, of configuration: Configuration) -> Bool {
     // A member of a cluster learns from the others which node to follow when it starts.
     if directive.name == "replicaof" { return configuration.ternCluster.isEmpty && !configuration.discovers }
-    if directive.name == "appendfsync" { return !configuration.discovers || configuration.chosenAppendfsync != nil }
     // Their defaults depend on tern-sentinel-down-after, and on the machine.
     return !["tern-lease", "io-threads"].contains(directive.name)
       || configuration.givenDirectives.contains(directive.name)

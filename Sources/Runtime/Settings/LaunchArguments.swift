@@ -144,7 +144,9 @@ package struct LaunchArguments: Sendable {
       replacedPasswords = parser.replacedPasswords.filter { file != nil && $0.line > fileLines }.map(\.directive)
     }
     self.mode = mode
-    configuration = parser.configuration
+    var parsed: Configuration = parser.configuration
+    if mode == .server { parsed.logUnlessPersistenceIsStated() }
+    configuration = parsed
     configurationFile = file
     standardInput = input
     sentinelLines = parser.sentinelLines

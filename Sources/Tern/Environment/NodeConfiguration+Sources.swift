@@ -6,7 +6,8 @@ internal import TernEngine
 
 extension Node.Configuration {
   /// Reads the settings from the environment: `TERN_PORT`, `TERN_CLUSTER_JOIN` and so on, as listed in <doc:Settings>.
-  /// Missing settings keep their defaults.
+  /// Missing settings keep their defaults. The node needs `TERN_DIRECTORY`, unless your program sets ``directory``
+  /// itself. To keep the data in memory only, set `TERN_PERSISTENCE=none`.
   ///
   /// Quotes and spaces around a value are removed, except from a password, or from a folder that exists under that
   /// exact name. The address of a Kubernetes service, such as `TERN_PORT=tcp://10.0.0.1:6379`, is ignored.
@@ -16,7 +17,7 @@ extension Node.Configuration {
   /// - a misspelled or incomplete setting for storage, replication, the password or TLS, unless your program makes that
   ///   setting itself
   /// - settings that contradict each other
-  /// - an empty directory name, or an empty list of instances
+  /// - a missing or empty directory name, or an empty list of instances
   /// - a path that needs a shell, such as `~/data`
   ///
   /// It warns about other names that resemble a setting, such as `TERN_MAXMEMORY`. If it mistakes a variable of your
@@ -72,7 +73,7 @@ extension Node.Configuration {
     directory = try values.path(.directory)
     if let directory { directorySource = (name: values.source.name(of: .directory), path: directory) }
     if directory == "" {
-      throw values.error(.directory, "is empty. Name a folder, or remove it to keep the data in memory only")
+      throw values.error(.directory, "is empty. Name a folder for the data")
     }
     let choices: KeyValuePairs<String, Persistence> = [
       "none": .none, "snapshots": .snapshots, "always": .appendOnly(.always), "everysec": .appendOnly(.everySecond),
@@ -83,13 +84,17 @@ extension Node.Configuration {
       persistence = chosen
       let finding: String =
         """
-        \(values.source.name(of: .persistence)) contradicts \(fileName), which decides: set 'appendonly', \
-        'appendfsync' and 'save' there
+        \(values.source.name(of: .persistence)) contradicts \(fileName): remove 'appendonly', 'appendfsync' and \
+        'save' there
         """
       values.slips.append(SettingSlip(.refuse, finding, unless: .fileAgrees(chosen)))
-    } else if directory != nil {
-      let finding: String = "The node only writes snapshots, because \(fileName) does not say 'appendonly yes'"
-      values.slips.append(SettingSlip(.warn, finding, unless: .fileAgrees(nil)))
+    } else if directory == nil {
+      let finding: String =
+        """
+        \(values.source.name(of: .directory)) is not set, so the data would be lost when the program ends. Name a \
+        folder there, or set \(values.source.name(of: .persistence)) to 'none' to keep the data in memory only
+        """
+      values.slips.append(SettingSlip(.refuse, finding, unless: .storageIsChosen))
     }
     backup = try values.path(.backup).map { Backup(to: .folder($0)) }
     if backup?.location.path == "" { values.warn(.backup, "is empty, so there is no backup") }

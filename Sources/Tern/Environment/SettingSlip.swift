@@ -12,8 +12,10 @@ struct SettingSlip: Sendable {
   enum Excuse {
     case isSet(SettingKey)
     case hasDirective(String)
-    /// There is no configuration file, or the file sets this persistence. With nil, any persistence counts.
-    case fileAgrees(Node.Configuration.Persistence?)
+    /// There is no configuration file, or the file leaves this persistence as it is.
+    case fileAgrees(Node.Configuration.Persistence)
+    /// The program or a directive names a directory, or says how the data are stored.
+    case storageIsChosen
   }
 
   let text: String
@@ -49,14 +51,12 @@ extension Node.Configuration {
     return (settings, judged.filter { $0.reaction != .ignore })
   }
 
-  /// Warns if `file` overrules `persistence`. A refusal would break existing programs that set both.
+  /// Warns if `file` overrules `persistence`.
   private var propertySlips: [SettingSlip] {
     guard let chosenPersistence, let file else { return [] }
     let finding: String =
-      """
-      `persistence` has no effect while `file` is set, and the node stores its data differently: set 'appendonly', \
-      'appendfsync' and 'save' in \(file)
-      """
+      "`persistence` is overruled by \(file), and the node stores its data differently: remove 'appendonly', "
+      + "'appendfsync' and 'save' there"
     return [SettingSlip(.warn, finding, unless: .fileAgrees(chosenPersistence))]
   }
 
@@ -75,9 +75,11 @@ extension Node.Configuration {
     case .isSet(.join), .isSet(.members): return settings.isMember
     case .isSet: return false
     case .hasDirective(let name): return given.contains(name)
+    case .storageIsChosen:
+      let isStated: Bool = ["dir", "appendonly", "save"].contains(where: given.contains)
+      return isStated || chosenPersistence != nil || settings.backup.restoresReadOnly
     case .fileAgrees(let wanted):
       guard file != nil else { return true }
-      guard let wanted else { return given.contains("appendonly") || given.contains("save") }
       guard case .appendOnly(let sync) = wanted else {
         return !settings.appendonly && settings.keepsData == (wanted == .snapshots)
       }

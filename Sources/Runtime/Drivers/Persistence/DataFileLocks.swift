@@ -42,7 +42,8 @@ final class DataFileLocks: @unchecked Sendable {
     } catch {
       let failure: String = "Cannot use the data directory \(directory): \(error.reason)"
       guard Errno.forbidsWriting(error.code) else { throw StartError(failure, file: error.path) }
-      let mayDropFiles: Bool = part == .snapshot && !configuration.isEmbedded && !configuration.isMember
+      let mayDropFiles: Bool =
+        (part == .snapshot || configuration.isLogByDefault) && !configuration.isEmbedded && !configuration.isMember
       let alternative: String = mayDropFiles ? ". To keep the data in memory only, pass --save ''" : ""
       throw StartError("\(failure). \(advice.whenForbidden(directory))\(alternative)")
     }

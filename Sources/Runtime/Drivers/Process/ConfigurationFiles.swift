@@ -151,6 +151,9 @@ package enum ConfigurationFiles {
     }
     do throws(FileSystemError) {
       try PosixFileSystem().createDirectory(path)
+      // A power failure could otherwise remove the new directory with all its synced files. The parent of an existing
+      // one may be unreadable.
+      try? PosixFileSystem().syncDirectory(FilePaths.join(path, ".."))
       return nil
     } catch {
       return error.reason

@@ -127,15 +127,13 @@ extension Node {
     public var unixSocket: String?
     /// The folder for all files. Required for persistence, and created if missing. Two nodes must not share a folder.
     public var directory: String?
-    /// How the node stores its data on disk. Without a ``directory``, the default is `.none`. With a directory, the
-    /// default is `.appendOnly(.always)` in a cluster with discovery, and otherwise `.appendOnly(.everySecond)`. If
-    /// there is a ``file``, its directives decide instead, and the node logs a warning if they contradict a value that
-    /// you have set here.
+    /// How the node stores its data on disk. With a ``directory``, the default is `.appendOnly(.always)`, so a write
+    /// that has returned survives a power failure. Without one, it is `.none`.
+    ///
+    /// The directives `appendonly`, `appendfsync` and `save` in ``file`` override this setting. The node logs a warning
+    /// if they contradict a value that you have set here.
     public var persistence: Persistence {
-      get {
-        let sync: Persistence.Sync = cluster?.discovery == nil ? .everySecond : .always
-        return chosenPersistence ?? (directory == nil || file != nil ? .none : .appendOnly(sync))
-      }
+      get { chosenPersistence ?? (directory == nil ? .none : .appendOnly(.always)) }
       set { chosenPersistence = newValue }
     }
     /// The value that was assigned to `persistence`, or nil while the default applies.
@@ -182,8 +180,10 @@ extension Node {
     /// `tern-server` has one loop for every four cores, and at most four. With several loops, requests that different
     /// connections send at nearly the same time may run in any order.
     public var ioThreads: Int?
-    /// The path of a redis.conf to start from. Properties that are set in this configuration override the file, except
-    /// `persistence`.
+    /// The path of a redis.conf to start from. It changes only the settings that it states. Properties that are set in
+    /// this configuration override the file, except ``persistence``.
+    ///
+    /// Without a ``directory``, the node stores its data as `tern-server` would with this file.
     public var file: String?
     /// The coder that encodes and decodes the program's own types, for a typed ``Key``. The default is JSON.
     public var coder: any ValueCoder = .json
@@ -271,6 +271,7 @@ extension Node.Configuration {
     } catch {
       throw TernError(.configuration, Self.describe(error, afterGenerated: generatedLines))
     }
+    completePersistence(of: &configuration)
     configuration.isEmbedded = true
     configuration.directorySetting = directorySetting
     if spansHosts, configuration.protectedMode, configuration.requirepass == nil {
@@ -286,6 +287,19 @@ extension Node.Configuration {
       throw TernError(.configuration, "\(promise.name): \(promise.reason)")
     }
     return configuration
+  }
+
+  /// Decides what neither ``persistence`` nor the directives state.
+  private func completePersistence(of settings: inout TernNode.Configuration) {
+    guard !settings.backup.restoresReadOnly, chosenPersistence != .snapshots else { return }
+    if file != nil, directory == nil, chosenPersistence == nil { return settings.logUnlessPersistenceIsStated() }
+    let hasDirectory: Bool = settings.states("dir")
+    if hasDirectory, chosenPersistence == nil, !settings.states("appendonly") {
+      settings.appendonly = true
+      settings.isLogByDefault = file != nil
+    }
+    let needsSnapshots: Bool = hasDirectory && !settings.appendonly
+    if !needsSnapshots, !settings.states("save") { settings.savePoints = SavePoints([]) }
   }
 
   /// Counts a mistake's line from the start of `text`, because the user never sees the lines that precede it.
@@ -320,18 +334,14 @@ extension Node.Configuration {
     // Defaults of redis-server that a library must not apply without being asked.
     add("port", "0")
     if spansHosts { add("bind", "*", "-::*") } else { add("bind", "127.0.0.1") }
-    if let file {
-      add("include", file)
-    } else {
-      switch persistence {
-      case .none: add("save", "")
-      case .snapshots: break
-      case .appendOnly(let sync):
-        add("save", "")
-        add("appendonly", "yes")
-        if chosenPersistence != nil { add("appendfsync", sync.rawValue) }
-      }
+    switch chosenPersistence {
+    case .none?: add("save", "")
+    case .snapshots?, nil: break
+    case .appendOnly(let sync)?:
+      add("appendonly", "yes")
+      add("appendfsync", sync.rawValue)
     }
+    if let file { add("include", file) }
     if let port { add(servesTLS ? "tls-port" : "port", "\(port)") }
     if let addresses {
       lines.append("bind " + addresses.map { QuotedArguments.quote(Array($0.utf8)) }.joined(separator: " "))
