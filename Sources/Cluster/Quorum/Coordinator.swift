@@ -89,9 +89,6 @@ package struct Coordinator: Sendable {
     notePromise(local.state)
     self.local = local
     own.state = local.state
-    // Without `masterauth`, this instance cannot log in to the other instances. They can still log in here and read
-    // this status, so their `TERN DOCTOR` reports can name the cause.
-    if !state.isWorking, state.defect == nil, lacksMasterauth { own.state.defect = LoginRefusal.masterauthDefect }
     own.instance = settings.instance
     if !own.instance.votes { own.instance.size = 0 }
     own.isChangingVoters =

@@ -21,11 +21,9 @@ package struct CoordinatorSettings: Sendable {
   /// `tern-replace-after`: the milliseconds for which a voter may be absent or lag behind before the leader replaces
   /// it.
   package var replaceAfter: Int64 = 10_000
-  /// The arguments of the AUTH command with which this instance logs in to other instances, or nil if `masterauth` is
-  /// not set.
+  /// The arguments of the AUTH command with which this instance logs in to other instances, or nil if it has no
+  /// password.
   package var login: [[UInt8]]?
-  /// Whether `requirepass` is set on this instance.
-  package var hasPassword: Bool = false
   /// Bugs that the simulator plants on purpose, to prove that its checks find them.
   package var plants: QuorumPlants = []
 

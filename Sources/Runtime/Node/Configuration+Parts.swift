@@ -85,7 +85,6 @@ extension Configuration {
     instance.copiesMin = minReplicasMaxLag > 0 ? minReplicasToWrite + 1 : 1
     var settings: CoordinatorSettings = CoordinatorSettings(instance)
     (settings.listed, settings.login) = (ternMembers.names, memberLogin)
-    settings.hasPassword = requirepass != nil
     settings.busyMax = Int64(busyMillisecondsMax)
     settings.electionTimeout = membership.electionTimeout > 0 ? Int64(electionTimeout) : nil
     settings.lease = Int64(ternLease)
@@ -128,7 +127,7 @@ extension Configuration {
   func upstreamConfiguration(port: Int) -> UpstreamConfiguration {
     var machine = UpstreamConfiguration()
     machine.masterUser = masteruser
-    machine.masterAuth = masterauth
+    machine.masterAuth = linkPassword
     machine.announcedPort = replicaAnnouncePort > 0 ? replicaAnnouncePort : port
     machine.announcedAddress = replicaAnnounceIP
     machine.understandsLZ4 = replCompression != .no

@@ -9,12 +9,12 @@ package struct MembershipSettings: Equatable, Sendable {
   package var join: JoinList = JoinList()
   package var size: Int = 3
   package var votes: Bool = true
-  package var keepsSeat: Bool = false
+  package var keepsSeat: Bool = true
   package var replaceAfter: Int = 10_000
   package var electors: Electors = .auto
   /// Zero: see `Configuration.electionTimeout`.
   package var electionTimeout: Int = 0
-  package var forwards: Bool = false
+  package var forwards: Bool = true
   package var usesReadLeases: Bool = true
   /// The id for a directory that has none. The node draws it at its start.
   package var newID: MemberName = "new"
@@ -63,6 +63,9 @@ package struct JoinList: SpecialSetting, Equatable {
 }
 
 extension Configuration {
+  /// Whether the node is part of a cluster, with or without a quorum.
+  package var isMember: Bool { ternDurability == .quorum || !ternCluster.isEmpty }
+
   /// The members are found by `tern-join`, and known by their ids.
   package var discovers: Bool { !membership.join.entries.isEmpty }
 
@@ -106,7 +109,7 @@ extension Configuration {
   }
 
   /// The words after AUTH for other members.
-  package var memberLogin: [[UInt8]]? { masterauth.map { (masteruser.map { [$0] } ?? []) + [$0] } }
+  package var memberLogin: [[UInt8]]? { linkPassword.map { (masteruser.map { [$0] } ?? []) + [$0] } }
 
   var membershipProblem: (name: String, reason: String)? {
     if membership.electors == .members, !hasDefaultCopies {

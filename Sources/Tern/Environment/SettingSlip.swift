@@ -67,7 +67,7 @@ extension Node.Configuration {
     case .isSet(.directory): return given.contains("dir")
     case .isSet(.persistence): return settings.keepsData
     case .isSet(.backup): return !settings.backup.directory.isEmpty
-    case .isSet(.restore): return !settings.backup.restore.isEmpty
+    case .isSet(.restore): return !settings.restoreLocation.isEmpty
     case .isSet(.replicaOf): return settings.replicaof.address != nil
     case .isSet(.password): return settings.requirepass != nil || !settings.users.isEmpty || !settings.aclfile.isEmpty
     case .isSet(.certificate): return tls != nil || given.contains("tls-cert-file")

@@ -15,21 +15,14 @@ final class ProgramLog: LogSink {
 
   init(_ logger: Logger) { self.logger = logger }
 
-  /// Without a logger, warnings go to standard error: nothing else would show that a setting has no effect.
-  static func report(_ slips: [SettingSlip], to logger: Logger?) {
-    for slip in slips {
-      if slip.reaction == .warn { warn(slip.text, to: logger) } else { logger?.info("\(slip.text)") }
-    }
+  /// For a program that passes no logger. It is created at each use, since the program may bootstrap swift-log late.
+  static var defaultLogger: Logger { Logger(label: "tern") }
+
+  static func report(_ slips: [SettingSlip], to logger: Logger) {
+    for slip in slips { logger.log(level: slip.reaction == .warn ? .warning : .info, "\(slip.text)") }
   }
 
-  /// Without a logger, the warning goes to the standard error.
-  static func warn(_ text: String, to logger: Logger?) {
-    if let logger {
-      logger.warning("\(text)")
-    } else {
-      try? Descriptor.writeAll(Descriptor.standardError, Array("Tern: warning: \(text)\n".utf8))
-    }
-  }
+  static func warn(_ text: String, to logger: Logger = defaultLogger) { logger.warning("\(text)") }
 
   func log(_ level: LogLevel, _ role: LogLine.Role, _ text: String) {
     if LogRelevance.isLinkFailure(text) { linkFailure.withLock { $0 = text } }

@@ -37,7 +37,7 @@ public final class Node: Service, Sendable {
   private let phase = Mutex(Phase.idle)
   let ending: NodeEnding
   package var stopNotice: StopNotice { ending.notice }
-  private let log: ProgramLog?
+  private let log: ProgramLog
   let closures: SlowCallLog
   let commands: CommandRegistry
   package var types: TypeRegistry { commands.types }
@@ -60,7 +60,7 @@ public final class Node: Service, Sendable {
 
   /// Creates a node, and checks its configuration. The node opens no port and loads no data until it is started.
   ///
-  /// Without a `logger`, the node writes alarms, such as a failing backup, to standard error.
+  /// Without a `logger`, the node uses swift-log's default, `Logger(label: "tern")`.
   ///
   /// - Throws: ``TernError/Code/configuration`` for a setting that is not valid, ``TernError/Code/storage`` if the
   ///   directory cannot be made.
@@ -68,7 +68,8 @@ public final class Node: Service, Sendable {
     try self.init(configuration: configuration, logger: logger, clock: .system)
   }
 
-  package init(configuration: Configuration, logger: Logger? = nil, clock: HostClock) throws(TernError) {
+  package init(configuration: Configuration, logger given: Logger? = nil, clock: HostClock) throws(TernError) {
+    let logger: Logger = given ?? ProgramLog.defaultLogger
     let modules: NodeModules = NodeModules(of: configuration.modules)
     let (settings, slips): (TernNode.Configuration, [SettingSlip]) = try configuration.reviewed(with: modules)
     ProgramLog.report(slips, to: logger)
@@ -80,8 +81,8 @@ public final class Node: Service, Sendable {
     options.choosesTLSPort = configuration.port == 0 && configuration.servesTLS
     options.clock = clock
     options.tls = OpenSSLLibrary()
-    log = logger.map { ProgramLog($0) }
-    options.log = log ?? AlarmLog()
+    log = ProgramLog(logger)
+    options.log = log
     options.onShutdown = { _ in ended.finish() }
     unwaited = settings.ternDurability == .quorum ? UnwaitedWrites(logger: logger) : nil
     logsUnwaitedWrites = unwaited != nil
@@ -174,7 +175,7 @@ public final class Node: Service, Sendable {
     guard isStarted else { throw TernError(.notRunning, "the node was stopped while it was starting") }
     startMetrics(every: metrics.interval, label: metrics.label)
     startSyncSpans()
-    log?.follow(host)
+    log.follow(host)
     ProcessEnd.add(ending)
   }
 
@@ -235,8 +236,8 @@ public final class Node: Service, Sendable {
   /// tasks begin to end. Reads and writes keep working until ``stop()``. The call returns at once, and cannot be
   /// undone.
   ///
-  /// The default setting `tern-keep-seat no` takes effect only if this method runs before ``stop()``. Until the stop, a
-  /// node that persists only snapshots saves one every five seconds.
+  /// The setting `tern-keep-seat no` takes effect only if this method runs before ``stop()``. Until the stop, a node
+  /// that persists only snapshots saves one every five seconds.
   ///
   /// ``run()`` calls this method on SIGTERM, as in a `ServiceGroup`. If another signal or a handler of your own ends
   /// the program, call it yourself before ``stop()``, but not inside a C signal handler.
@@ -248,7 +249,7 @@ public final class Node: Service, Sendable {
   /// Stops the node as SHUTDOWN does: gives replicas time to catch up (`shutdown-timeout`), saves according to the
   /// persistence settings, and closes everything. Blocks until that is done, and so does a second call. Inside a
   /// closure of the node it returns at once, and the node stops after the closure. Without ``prepareToStop()``, the
-  /// cluster expects the node to restart with the same directory, as with `tern-keep-seat yes`.
+  /// cluster expects the node to restart with the same directory, even with `tern-keep-seat no`.
   ///
   /// The leader of a quorum first hands over its leadership. It prefers a successor about which the doctor has no
   /// finding.

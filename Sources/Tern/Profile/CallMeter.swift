@@ -6,7 +6,7 @@ internal import TernIndex
 ///
 /// Calls that take only microseconds, such as `get` and `node.write`, are sampled instead
 /// (`CallSiteHandle.beginBrief`): after a call site's first 128 calls, one call in 64 is timed, so their total time is
-/// an estimate. A node with a logger still notices each slow `write`.
+/// an estimate. A node still notices each slow `write`.
 package final class CallMeter: @unchecked Sendable {
   let callSite: CallSiteHandle
   private let table: CallSiteTable

@@ -130,7 +130,7 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
     self.reads = reads
     table = CommandTable(modules.nodeCommands)
     runner = ClosureRunner(
-      coder: coder, modules: modules, types: types ?? TypeRegistry(log: warn ?? { ProgramLog.warn($0, to: nil) }))
+      coder: coder, modules: modules, types: types ?? TypeRegistry(log: warn ?? { ProgramLog.warn($0) }))
     state = Mutex((SplitMix64(seed: seed), false))
     eviction = EvictionPolicyCache(warn: warn)
     isRedisCluster = try await Self.firstMap(of: client, within: limit).isRedisCluster

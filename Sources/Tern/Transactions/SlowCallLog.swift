@@ -7,7 +7,7 @@ import TernEngine
 /// logged again when it has become much worse.
 final class SlowCallLog: Sendable {
   let limitNanoseconds: Int64
-  let logger: Logger?
+  let logger: Logger
   /// Whether closures may use keys of several slots.
   let slotCheck: SlotCheck
   let obstacles: ObstacleNotes = ObstacleNotes()
@@ -34,10 +34,10 @@ final class SlowCallLog: Sendable {
   /// A command that takes this long is reported while it is still running, as it may never return.
   private static let stuckNanoseconds: Int64 = 2_000_000_000
 
-  init(limit: Duration?, slotCheck: SlotCheck, logger: Logger?) {
+  init(limit: Duration?, slotCheck: SlotCheck, logger: Logger) {
     self.logger = logger
     self.slotCheck = slotCheck
-    guard let limit, logger != nil else {
+    guard let limit else {
       limitNanoseconds = .max
       return
     }
@@ -63,7 +63,7 @@ final class SlowCallLog: Sendable {
   // MARK: commands of the program
 
   func began(_ command: String) {
-    if logger != nil, !hasMonitor.load(ordering: .relaxed), !hasMonitor.exchange(true, ordering: .relaxed) {
+    if !hasMonitor.load(ordering: .relaxed), !hasMonitor.exchange(true, ordering: .relaxed) {
       monitorRunningCommands()
     }
     let command = RunningCommand(name: command, began: HostClock.coarseMonotonicNanoseconds())
@@ -101,7 +101,7 @@ final class SlowCallLog: Sendable {
       return running[i]
     }
     guard let stuck else { return true }
-    logger?.error(
+    logger.error(
       """
       \(stuck.name) has been running for \((now - stuck.began) / 1_000_000_000) s and has not returned: all \
       clients are waiting for it.
@@ -113,7 +113,7 @@ final class SlowCallLog: Sendable {
   @inline(never)
   func tell(_ nanoseconds: Int64, _ site: String) {
     guard isWorthLogging(nanoseconds, at: site) else { return }
-    logger?.warning(
+    logger.warning(
       "A closure held the node for \(nanoseconds / 1_000_000) ms: all clients had to wait.",
       metadata: ["tern.closure.site": "\(site)", "tern.closure.milliseconds": "\(nanoseconds / 1_000_000)"])
   }
@@ -126,7 +126,7 @@ final class SlowCallLog: Sendable {
     else {
       return
     }
-    logger?.warning(
+    logger.warning(
       "A call (\(call())) ran for \(nanoseconds / 1_000_000) ms. \(advice() ?? "RECORDS CALLS has its figures.")",
       metadata: ["tern.closure.site": "\(site)", "tern.closure.milliseconds": "\(nanoseconds / 1_000_000)"])
   }
@@ -145,10 +145,9 @@ final class SlowCallLog: Sendable {
   /// Logs the first violation at each call site. In another thread, since the logger is the program's and may call the
   /// node.
   func tell(_ violation: SlotViolation) {
-    guard let logger,
-      known.withLock({ $0.count < SlowCallLog.callSitesMax && $0.insert("slots:" + violation.id).inserted })
+    guard known.withLock({ $0.count < SlowCallLog.callSitesMax && $0.insert("slots:" + violation.id).inserted })
     else { return }
-    BackgroundThread.run { logger.warning("\(violation.message)") }
+    BackgroundThread.run { [logger] in logger.warning("\(violation.message)") }
   }
 
   /// How long something took; 0 if nothing is measured.

@@ -15,12 +15,11 @@ final class UnwaitedWrites: Sendable {
   /// The short forms for which a keyspace has only the typed command.
   private static let typedNames: [String: String] = ["popFirst": "lpop", "popLast": "rpop"]
 
-  /// Without a logger, the warnings go to the standard error.
-  private let logger: Logger?
+  private let logger: Logger
   /// The callers that were already logged.
   private let known: Mutex<Set<Caller>> = Mutex([])
 
-  init(logger: Logger?) { self.logger = logger }
+  init(logger: Logger) { self.logger = logger }
 
   func noteClosure(at site: CallSite) {
     note(name: "write", at: site, replacement: "transaction { db in … }")
@@ -60,7 +59,6 @@ final class UnwaitedWrites: Sendable {
     let text: String =
       "\(caller) writes without waiting for the quorum: a failover can lose the write, and a follower refuses it. "
       + "Use instead: try await node.keyspace.\(replacement)"
-    guard let logger else { return ProgramLog.warn(text, to: nil) }
     logger.warning("\(text)", metadata: ["tern.write.site": "\(caller)"])
   }
 }

@@ -1,20 +1,15 @@
 /// Another instance has not accepted this one's login. The server's own errors name neither the setting nor the remedy.
 enum LoginRefusal: CaseIterable {
-  case lacksMasterauth
   case lacksPassword
   case needlessPassword
   case wrongPassword
-
-  /// What the doctors of all instances say about one with `lacksMasterauth`.
-  static let masterauthDefect: String =
-    "has requirepass but no masterauth, so it cannot log in to the others. Set masterauth to their password"
 
   /// nil if the error is not about the login.
   init?(error: String, settings: CoordinatorSettings) {
     // Before a login, a server rejects a long command, such as our status, with a protocol error.
     let isLoginDue: Bool = error.hasPrefix("NOAUTH") || error.hasPrefix("ERR Protocol error: unauthenticated")
     if isLoginDue, settings.login == nil {
-      self = settings.hasPassword ? .lacksMasterauth : .lacksPassword
+      self = .lacksPassword
     } else if error.hasPrefix("ERR AUTH <password> called without") {
       self = .needlessPassword
     } else if error.hasPrefix("WRONGPASS") {
@@ -33,9 +28,8 @@ enum LoginRefusal: CaseIterable {
 
   /// Follows the address of the instance that refuses.
   var reason: String {
-    let remedy: String = "Give all instances the same password (requirepass and masterauth, or TERN_PASSWORD)"
+    let remedy: String = "Give all instances the same password (requirepass, or TERN_PASSWORD)"
     return switch self {
-    case .lacksMasterauth: "NOAUTH this instance has requirepass but no masterauth. Set masterauth to the same password"
     case .lacksPassword: "NOAUTH it has a password, and this instance has none. \(remedy)"
     case .needlessPassword: "it has no password, and this instance has one. \(remedy)"
     case .wrongPassword: "WRONGPASS it does not accept the password or the user of this instance. \(remedy)"
@@ -44,12 +38,6 @@ enum LoginRefusal: CaseIterable {
 }
 
 extension Coordinator {
-  /// The other instances refuse this one because it has no `masterauth`.
-  var lacksMasterauth: Bool {
-    guard settings.hasPassword, settings.login == nil else { return false }
-    return table.links.contains { LoginRefusal(of: $0) == .lacksMasterauth }
-  }
-
   /// The refused login that keeps the members of a fixed list from electing.
   /// `wait` cannot report it, since that is only updated while the members elect.
   package var loginObstacle: String? {

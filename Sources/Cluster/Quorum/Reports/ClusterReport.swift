@@ -44,8 +44,6 @@ package struct ClusterReport: Hashable, Sendable {
   var hazard: String?
   /// Instances under the cluster's name are not part of it. The `notes` name them.
   var hasRivals: Bool = false
-  /// This instance has no `masterauth`, so the others refuse it, and only seem to be missing or foreign.
-  var lacksMasterauth: Bool = false
   /// The leader cannot write its backup. This does not change the verdict, which is about writes.
   var hasBackupFailure: Bool = false
   /// Other findings.
@@ -85,7 +83,6 @@ package struct ClusterReport: Hashable, Sendable {
     case .down(let reason): lines = ["DOWN: the cluster takes no writes: \(reason)."]
     case .leaderless(let reason):
       lines = ["DOWN: the cluster takes no writes: \(reason)."]
-      if lacksMasterauth { break }
       // TERN RECOVER would make a second leader under the name, perhaps from the wrong data.
       if !voters.isEmpty, hasRivals {
         lines.append(

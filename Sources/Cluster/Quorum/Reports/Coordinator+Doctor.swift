@@ -29,14 +29,12 @@ extension Coordinator {
     let (connected, cuts): (Int, [String]) = largestGroup(among: sound)
     let rivals: [String] = rivals + strays
     report.hasRivals = !rivals.isEmpty
-    report.lacksMasterauth = lacksMasterauth
     if let leading, leading.state.isWorking {
       let margin: Int = mayElectUnfitLeader ? 0 : max(0, connected - copiesNeeded)
       report.margin = margin
       report.hasBackupFailure = leading.outlook.hasBackupFailure
       if report.hasRivals {
-        let strangers: String = "there are instances under its name that are not part of it"
-        report.hazard = lacksMasterauth ? "this instance cannot log in to the others" : strangers
+        report.hazard = "there are instances under its name that are not part of it"
       } else if margin > 0, !evictingVoters.isEmpty {
         report.hazard = "the next failover can evict keys"
       }
@@ -117,8 +115,7 @@ extension Coordinator {
   var rivals: [String] {
     namedLinks.compactMap { link in
       if case .stranger(let reason)? = link.trouble {
-        let suspicion: String = LoginRefusal(of: link) == .lacksMasterauth ? "" : ", and may be in another cluster"
-        return "\(link.address) refuses this instance\(suspicion): \(reason)"
+        return "\(link.address) refuses this instance, and may be in another cluster: \(reason)"
       }
       guard isAlive(link), let status = link.status, status.instance.group == settings.instance.group else {
         return nil

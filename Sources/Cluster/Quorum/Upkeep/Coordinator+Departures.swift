@@ -11,7 +11,7 @@ import TernWire
 /// votes instead would not be safe: they might return with their files, and elect each other.
 ///
 /// So either `a` can go on with newcomers, or `b` with `c`, but never both. No instance can tell whether its directory
-/// will outlive it, so the latter needs `tern-keep-seat`.
+/// will outlive it, so the former needs `tern-keep-seat no`.
 extension Coordinator {
   /// If the whole cluster stops, the leader is asked within this time, too, and the seats stay as they are.
   private static let vacancyDelayMilliseconds: Int64 = 500

@@ -47,15 +47,16 @@ extension NodeHost {
 
   func restoration(_ configuration: Configuration) throws(StartError) -> Restoration? {
     let settings: BackupSettings = configuration.backup
-    guard !settings.restore.isEmpty else {
+    let typed: String = configuration.restoreLocation
+    guard !typed.isEmpty else {
       guard settings.restoreTo.isEmpty, settings.restoreTimeline.isEmpty else {
         throw StartError("--restore-to and --restore-timeline need --restore")
       }
       return nil
     }
-    let source: any ObjectStore = try store(at: settings.restore, for: "tern-restore", configuration)
-    let isOwnBackup: Bool = !settings.directory.isEmpty && canonical(settings.restore) == canonical(settings.directory)
-    let location: String = Credentials.hidden(in: settings.restore)
+    let source: any ObjectStore = try store(at: typed, for: "tern-restore", configuration)
+    let isOwnBackup: Bool = !settings.directory.isEmpty && canonical(typed) == canonical(settings.directory)
+    let location: String = Credentials.hidden(in: typed)
     return Restoration(location: location, store: source, isOwnBackup: isOwnBackup) { [self] in
       livingMember(configuration)
     }

@@ -2,11 +2,6 @@ internal import TernFormats
 package import TernNode
 internal import TernQuorum
 
-extension Configuration {
-  /// Whether the node is part of a cluster, with or without a quorum.
-  package var isMember: Bool { ternDurability == .quorum || !ternCluster.isEmpty }
-}
-
 /// The sentinel in the node's process, if `tern-cluster` is set.
 extension NodeHost {
   /// Starts the sentinel after the data is loaded. Blocks.

@@ -70,7 +70,8 @@ enum ConfigurationCommands {
           name, "this member's acknowledgements mean 'on disk' until it is started without")
       }
       if node.users != nil, change.changes("requirepass"),
-        let problem: String = LockoutCheck(access: node.engine.access).problem(withPasswordOf: change.configuration)
+        let problem: String = LockoutCheck(access: node.engine.access).problem(
+          withPasswordOf: change.configuration, replacing: node.configuration)
       {
         throw ConfigurationSetError.failed("requirepass", problem)
       }

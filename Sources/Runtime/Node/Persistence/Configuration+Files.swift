@@ -31,11 +31,9 @@ extension Configuration {
 
   /// For a node that refuses damaged files.
   package var restoreAdvice: String {
-    let location: String = Credentials.hidden(in: backup.directory)
-    return
-      """
-      move the data files away and start with '--restore \
-      \(location.isEmpty ? "FOLDER' from a backup or a copy" : "\(location)'")
-      """
+    let location: String = Credentials.hidden(in: restoreLocation)
+    return location.isEmpty
+      ? "move the data files away and start with '--restore FOLDER' from a backup or a copy"
+      : "move the data files away and start again, which restores the backup in \(location)"
   }
 }

@@ -295,7 +295,7 @@ extension NodeCore {
 
   /// The credentials for links to this node's primary.
   package var primaryLogin: (user: [UInt8]?, password: [UInt8])? {
-    configuration.masterauth.map { (configuration.masteruser, $0) }
+    configuration.linkPassword.map { (configuration.masteruser, $0) }
   }
 
   package var primaryEndpoint: (host: String, port: Int)? { upstream.primary.map { ($0.host, $0.port) } }

@@ -33,7 +33,7 @@ struct LockoutCheck {
     }
     guard let new else { return Self.text(name, "cannot be removed") }
     if old.accepts(login: login), !new.accepts(login: login) {
-      return Self.text(name, "must accept the password in masterauth. Change masterauth first")
+      return Self.text(name, "must accept the password that they use. Change masterauth first")
     }
     return access.loss(from: old, to: new, commands: Self.commands).map { Self.text(name, $0) }
   }
@@ -51,11 +51,13 @@ struct LockoutCheck {
     }
   }
 
-  /// For CONFIG SET requirepass.
-  func problem(withPasswordOf configuration: Configuration) -> String? {
+  /// For CONFIG SET requirepass. Without `masterauth`, the other members go on logging in with the old password.
+  func problem(withPasswordOf new: Configuration, replacing old: Configuration) -> String? {
     var rights: UserRights = access.defaultUser.rights
-    rights.setOnly(password: configuration.requirepass)
-    return problem(withLocal: AccessControl.defaultName, rights, configuration)
+    rights.setOnly(password: new.requirepass)
+    var others: Configuration = new
+    others.requirepass = old.requirepass
+    return problem(withLocal: AccessControl.defaultName, rights, others)
   }
 
   private static func text(_ name: [UInt8], _ need: String) -> String {

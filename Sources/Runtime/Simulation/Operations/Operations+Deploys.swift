@@ -64,7 +64,7 @@ extension Operations {
   /// are ready.
   func startInOrder() throws(Failure) {
     let (count, size): (Int, Int) = [(3, 3), (5, 3), (5, 5)][Int(draw(0...2))]
-    try found(instances: count, size: size)
+    try found(instances: count, size: size, keepsSeats: world.draws(0.7))
     startWorkload()
     let stopped: ArraySlice<SimulatedNode> = world.nodes[Int(draw(0...1))..<count]
     let isGraceful: Bool = world.draws(0.7)
@@ -98,7 +98,7 @@ extension Operations {
 
   /// The two that have left may return with their files, where they see only each other.
   func scaleToOne() throws(Failure) {
-    try found(instances: 3)
+    try found(instances: 3, keepsSeats: false)
     startWorkload()
     let leaving: [SimulatedNode] = Array(shuffled(running).prefix(2))
     for node in leaving {

@@ -19,8 +19,11 @@ struct Operations {
 
   /// Starts the first machines, and returns the leader of the cluster that they found.
   @discardableResult
-  func found(instances: Int, size: Int = 3, syncsAlways: Bool? = nil) throws(Failure) -> SimulatedNode {
+  func found(
+    instances: Int, size: Int = 3, syncsAlways: Bool? = nil, keepsSeats: Bool = true
+  ) throws(Failure) -> SimulatedNode {
     var setup: DiscoverySetup = DiscoverySetup()
+    setup.keepsSeats = keepsSeats
     (setup.size, setup.plants) = (size, plants)
     (setup.syncsAlways, setup.replaceAfter) = (syncsAlways ?? world.draws(0.3), 10_000)
     world.addMachines(setup)

@@ -16,6 +16,8 @@ package struct DiscoverySetup: Sendable {
   /// `tern-quorum-timeout`
   package var timeout: Int = 5000
   package var forwards: Bool = true
+  /// `tern-keep-seat`
+  package var keepsSeats: Bool = true
   package var syncsAlways: Bool = true
   /// The machines with `tern-read-leases no`.
   package var leaseless: Set<Int> = []
@@ -44,6 +46,7 @@ extension World {
         tern-replace-after \(setup.replaceAfter)
         tern-quorum-timeout \(setup.timeout)
         tern-forward \(setup.forwards ? "yes" : "no")
+        tern-keep-seat \(setup.keepsSeats ? "yes" : "no")
         tern-read-leases \(setup.leaseless.contains(index) ? "no" : "yes")
         availability-zone "\(setup.zones > 0 ? "zone-\(index % setup.zones)" : "")"
         repl-diskless-sync-delay 0

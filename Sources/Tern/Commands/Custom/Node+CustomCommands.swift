@@ -15,7 +15,7 @@ extension Node {
     for command in commands {
       types.warn(command.nearMisses)
       guard let problem = self.commands.add(command), host.isServing else { continue }
-      closures.logger?.error("\(problem.message)")
+      closures.logger.error("\(problem.message)")
     }
   }
 

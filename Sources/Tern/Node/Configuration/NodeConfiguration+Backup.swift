@@ -130,13 +130,13 @@ extension Node.Configuration {
     /// The maximum size of the backup in bytes, or nil for no limit. Beyond this size, the oldest data are deleted.
     public var byteLimit: Int?
     /// Whether a node that starts empty restores the latest state from this backup, unless its cluster is running.
-    /// ``Node/Configuration/restore`` overrides this setting.
+    /// This is the default. ``Node/Configuration/restore`` overrides this setting.
     public var restoresWhenEmpty: Bool
 
     /// Creates the settings of a backup to `location`. By default it keeps seven days, and has no size limit.
     public init(
       to location: BackupLocation, keep: Duration = .seconds(7 * 86_400), byteLimit: Int? = nil,
-      restoresWhenEmpty: Bool = false
+      restoresWhenEmpty: Bool = true
     ) {
       self.location = location
       self.keep = keep
@@ -199,7 +199,7 @@ extension Node.Configuration {
         ),
         ("tern-backup-size", "\(backup.byteLimit ?? 0)"),
       ]
-      if backup.restoresWhenEmpty { directives.append(("tern-restore", backup.location.path)) }
+      if !backup.restoresWhenEmpty { directives.append(("tern-restore", "")) }
     }
     if let restoreTime { directives.append(("tern-restore-to", restoreTime)) }
     guard let restore else { return directives }

@@ -52,7 +52,7 @@ extension Node.Configuration {
     }
     if let zone = cluster.zone { lines.append("availability-zone " + quoted([zone])) }
     if !cluster.votes { lines.append("tern-votes no") }
-    if cluster.forwardsWrites { lines.append("tern-forward yes") }
+    if !cluster.forwardsWrites { lines.append("tern-forward no") }
     if let quorum = cluster.quorum { lines.append("tern-sentinel-quorum \(quorum)") }
     if let sentinelPort = cluster.sentinelPort { lines.append("tern-sentinel-port \(sentinelPort)") }
     return lines

@@ -97,8 +97,9 @@ extension Node {
       public var replaceAfter: Duration = .seconds(10)
       /// The availability zone of this instance. Voters are spread over the zones.
       public var zone: String?
-      /// Whether followers pass the writes of Redis clients on to the leader. All instances need the same setting.
-      public var forwardsWrites: Bool = false
+      /// Whether followers pass the writes of Redis clients on to the leader, as they do by default. If not, they
+      /// answer `READONLY`. All instances need the same setting.
+      public var forwardsWrites: Bool = true
 
       /// Creates the settings of a cluster with a fixed list of `members`. The other settings keep their defaults.
       ///
@@ -143,7 +144,7 @@ extension Node {
     var restoreTime: String?
     /// The settings of a continuous backup. If nil, the node uses the backup settings in `file`, or makes no backup.
     public var backup: Backup?
-    /// The backup from which a node that starts empty takes its data.
+    /// The backup from which a node that starts empty takes its data. If nil, that is its own ``backup``.
     public var restore: Restore?
     /// The primary that this node follows. With nil, the node is a primary unless its configuration file says
     /// `replicaof`.
