@@ -74,7 +74,7 @@ package enum Plant: UInt64, CaseIterable, Sendable {
   case repeatsForwarded
   /// After a failed full sync, a member that has freed its data takes its empty memory for them.
   case forgetsFreedData
-  /// The strict probe passes while an instance waits for others.
+  /// An empty instance is ready while it waits for others.
   case isReadyWhileWaiting
   /// A leader's signs of life do not count.
   case deposesBusyLeader

@@ -27,17 +27,21 @@ extension Node {
     /// How many more voters may fail before writes stop; nil if they have stopped, or if this instance cannot know. It
     /// is 0 while the doctor reports a danger to the data, such as members whose data differ.
     public let tolerance: Int?
-    /// Whether this instance has caught up, for a readiness probe. It is also ready while it waits for the other
-    /// instances to start, unless it has started empty and knows of a cluster with data.
+    /// Whether this instance has caught up, for a readiness probe. A single node is not ready while its disk refuses
+    /// writes.
     ///
-    /// A lone instance is ready because some platforms start the second instance only after the first is ready. An
-    /// instance that is cut off or has lost the majority becomes unready within about two seconds. The failure of one
-    /// of three voters does not make the other two unready.
+    /// An instance that has started empty is ready only inside a working cluster, once all voters work and can reach
+    /// it. So a deploy never goes on to discard the last copy of the data. An instance that has started with its data
+    /// is also ready while it waits for the others to start, because some platforms start the second instance only
+    /// after the first is ready.
+    ///
+    /// An instance that is cut off or has lost the majority becomes unready within about two seconds. The failure of
+    /// one of three voters does not make the other two unready.
     ///
     /// While a long script or closure runs, readiness stays as it was before, for as long as ``Node/isAlive`` is true.
     public let isReady: Bool
-    /// Whether a deployment may now stop another instance and discard that instance's directory. Unlike ``isReady``,
-    /// this requires a working cluster. It first becomes true only when all voters work and can reach this instance.
+    /// Whether this instance is ready inside a working cluster. Unlike ``isReady``, it is also false while an instance
+    /// with data waits for the others. Use it to wait for the end of a restart of the whole cluster.
     public let isStrictlyReady: Bool
     /// The report as lines of text: the overall result first, and then one line for each finding.
     public let lines: [String]

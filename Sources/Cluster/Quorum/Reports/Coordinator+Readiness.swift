@@ -8,6 +8,8 @@ struct CatchUp: Sendable {
   var levelAt: Int64 = .min / 2
   /// The strict probe has passed. A later failure of another voter must not make all instances look unhealthy.
   var hasSettled: Bool = false
+  /// This instance has started without its cluster's data.
+  var hasStartedEmpty: Bool = false
   /// When this instance last had no data; nil once a majority has answered its leader after that.
   var emptyAt: Int64?
 
@@ -32,8 +34,9 @@ struct CatchUp: Sendable {
 /// The answers to probes.
 ///
 /// An instance that waits for others cannot tell whether they have yet to be started, or run where it cannot find them.
-/// An ordered start needs it to be ready then, and a deploy that replaces machines needs the opposite. So there are two
-/// probes.
+/// If it has the cluster's data, it is ready then, because an ordered start depends on that. If it has started empty,
+/// it may be part of a deploy that discards the old directories, so it is ready only inside a working cluster. The
+/// *strict* probe asks every instance for that.
 extension Coordinator {
   private static let lagBytesMax: Int64 = 16 << 20
 
@@ -47,6 +50,7 @@ extension Coordinator {
       catchUp.loseLeader()
     }
     if state.isBlank {
+      catchUp.hasStartedEmpty = true
       catchUp.emptyAt = now
     } else if let emptyAt = catchUp.emptyAt, hasMajorityAnswered(since: emptyAt) {
       catchUp.emptyAt = nil
@@ -64,7 +68,7 @@ extension Coordinator {
   /// Why a deploy should not go on to the next instance; nil if it may.
   ///
   /// - Parameters:
-  ///   - isStrict: the deploy will discard the data of that instance
+  ///   - isStrict: the instance must be part of a working cluster, even if it has started with data
   ///   - time: as for `step`
   package func unreadiness(isStrict: Bool, at time: Int64) -> String? {
     if state.isLeaving { return "this instance is stopping" }
@@ -79,9 +83,12 @@ extension Coordinator {
         \(unfitness ?? "it waits for a majority of the voters")
         """
     }
-    let mayWait: Bool = !isStrict || settings.plants.has(.isReadyWhileWaiting)
+    let hasStartedEmpty: Bool = catchUp.hasStartedEmpty && !settings.plants.has(.isReadyWhileEmpty)
+    let mayWait: Bool = !isStrict && !hasStartedEmpty || settings.plants.has(.isReadyWhileWaiting)
     if let unfitness { return mayWait && awaitsStarts ? nil : unfitness }
-    return isStrict && !catchUp.hasSettled ? unsettledness : nil
+    // A non-voter replaces nobody, so it need not wait for a missing voter.
+    let mayReplaceVoter: Bool = hasStartedEmpty && own.instance.votes
+    return (isStrict || mayReplaceVoter) && !catchUp.hasSettled ? unsettledness : nil
   }
 
   /// There is a cluster with data, or there was one. If a newcomer were ready beside it, a deploy would go on to
@@ -97,9 +104,8 @@ extension Coordinator {
       return wait ?? "there is no leader yet"
     }
     // If all have the same defect, they can still serve reads.
-    if state.isImpaired, present.contains(where: { !$0.status.state.isImpaired }) {
-      return "the disk of this instance fails"
-    }
+    let isCommonDefect: Bool = !present.isEmpty && present.allSatisfy(\.status.state.isImpaired)
+    if state.isImpaired, !isCommonDefect { return "the disk of this instance fails" }
     guard leading.run != own.run else { return nil }
     let isLevel: Bool =
       catchUp.levelAt >= max(clock.resumedAt, now - max(peerResponseTimeout, 1000))

@@ -127,7 +127,7 @@ package struct NodeStatus {
 
   /// Why this node should get no clients, and a deploy should wait for it; nil if it is ready.
   ///
-  /// - Parameter isStrict: for a deploy that discards the data of the instance that it stops next
+  /// - Parameter isStrict: a member must be part of a working cluster, even if it has started with data
   package func unreadiness(isStrict: Bool) -> String? {
     if node.loading != nil || node.quorum?.isReady == false { return "this node is loading its data" }
     if node.shutdown.isLeaving { return "this node is stopping" }

@@ -26,7 +26,7 @@ extension Operations {
     for (old, new) in zip(shuffled(old), new) {
       world.restart(new)
       try require(.convergence, "a new instance is not ready", within: 60_000) {
-        isReady(world.nodes[new], strictly: true)
+        isReady(world.nodes[new], strictly: false)
       }
       discard(world.nodes[old], isGraceful: isGraceful)
     }

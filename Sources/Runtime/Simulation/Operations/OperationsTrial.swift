@@ -5,7 +5,7 @@ package import TernQuorum
 /// One seed for an ordinary day of a cluster with discovery: one scenario that must need no operator, or call for one.
 package struct OperationsTrial: Sendable {
   package enum Scenario: CaseIterable, Sendable {
-    /// Machines are replaced by a platform that trusts the strict probe.
+    /// Machines are replaced by a platform that trusts the readiness probe.
     case deploy
     /// Instances are started one after the other, each when the one before is ready.
     case orderedStart
