@@ -61,7 +61,10 @@ extension Node {
   /// closure began. On the first call, or once ``isAlive`` has become false, a node that is busy in this way counts as
   /// not ready.
   ///
-  /// Each instance checks the following without writing anything, and the report lists what it finds:
+  /// The result is `SAFE` only if acknowledged writes survive the loss of all processes. A single node judges its disk,
+  /// its memory and its backup.
+  ///
+  /// Each instance of a cluster checks the following without writing anything:
   ///
   /// - A new connection to each voter, every five seconds. The check fails if a password, a right, a certificate or a
   ///   firewall would keep the instance from following that voter.

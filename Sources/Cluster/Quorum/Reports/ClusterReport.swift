@@ -44,6 +44,8 @@ package struct ClusterReport: Hashable, Sendable {
   var hazard: String?
   /// Instances under the cluster's name are not part of it. The `notes` name them.
   var hasRivals: Bool = false
+  /// The voters that acknowledge writes which are not on their disks yet. The loss of all processes can lose those.
+  var unsyncedVoters: [MemberName] = []
   /// The leader cannot write its backup. This does not change the verdict, which is about writes.
   var hasBackupFailure: Bool = false
   /// Other findings.
@@ -96,7 +98,13 @@ package struct ClusterReport: Hashable, Sendable {
         tolerance == 0
         ? "the next failure of a voter can stop them" : "it can lose \(tolerance) of \(voters.count) voters now"
       let backup: String = hasBackupFailure ? " Its backup is failing." : ""
-      lines = ["\(tolerance == 0 ? "AT RISK" : "SAFE"): the cluster takes writes, and \(hazard ?? margin).\(backup)"]
+      let isSynced: Bool = unsyncedVoters.isEmpty
+      let word: String = tolerance > 0 && isSynced ? "SAFE" : "AT RISK"
+      let unsynced: String = isSynced ? "" : " It can lose acknowledged writes if all voters crash together."
+      lines = ["\(word): the cluster takes writes, and \(hazard ?? margin).\(unsynced)\(backup)"]
+      lines += unsyncedVoters.map {
+        "\($0) acknowledges writes before they are on its disk. Set 'appendonly yes' and 'appendfsync always'."
+      }
       for voter in voters where !voter.isUp && voter.problem == nil {
         // Fewer than three voters survive no failure.
         let start: String = "Start it or a new instance" + (size > 3 ? ", or lower tern-size." : ".")

@@ -32,6 +32,7 @@ extension Coordinator {
     if let leading, leading.state.isWorking {
       let margin: Int = mayElectUnfitLeader ? 0 : max(0, connected - copiesNeeded)
       report.margin = margin
+      report.unsyncedVoters = voters.filter { status(of: $0).map(Self.skipsSyncs) == true }
       report.hasBackupFailure = leading.outlook.hasBackupFailure
       if report.hasRivals {
         report.hazard = "there are instances under its name that are not part of it"
@@ -85,6 +86,11 @@ extension Coordinator {
     if !other.instance.votes { return newestMembership.names.contains(state.name) ? Self.seatedNonvoterText : nil }
     guard state.isWorking, !state.isLearner, !state.report.isTrusted else { return nil }
     return "is catching up. Do not stop another voter before it has"
+  }
+
+  private static func skipsSyncs(_ other: PeerStatus) -> Bool {
+    let values: [String: String] = other.outlook.values
+    return !other.instance.keepsData || values["appendonly"] == "no" || values["appendfsync"] ?? "always" != "always"
   }
 
   private func isReachableFromPeer(_ name: MemberName) -> Bool {
@@ -164,9 +170,6 @@ extension Coordinator {
     if canRegainQuorum { notes.append("Writes go on as soon as one more instance runs, even with an empty directory.") }
     if Set(eligible.map(\.instance.size)).count > 1 {
       notes.append("The instances differ in tern-size. The largest counts.")
-    }
-    if own.instance.votes, !settings.instance.keepsData {
-      notes.append("This instance has no persistence. A restart of most voters loses data.")
     }
     if let problem = table.discoveryProblem { notes.append("Discovery fails: \(problem).") }
     let otherGroups: [PeerLink] = namedLinks.filter {

@@ -99,7 +99,7 @@ package final class PeerLinks: @unchecked Sendable {
   /// On the thread that would store a vote.
   private func run(_ check: DirectoryCheck, _ host: NodeHost) {
     _ = host.effects.quorumStore.run {
-      let problem: String? = check.run(
+      let problem: DirectoryCheck.Problem? = check.run(
         on: host.fileSystem, isWritable: SystemFile.isWritable(check.directory),
         room: SystemFile.room(in: check.directory))
       host.withCore { check.finish(problem: problem, $0) }

@@ -370,29 +370,18 @@ final class Holding: NodePart {
   static let timeoutText: String =
     "UNCERTAIN the write was not acknowledged by a quorum in time; it may or may not survive"
 
-  /// Closes every connection that has held output, without sending that output. Call this when the disk has failed to
-  /// store writes under `appendfsync always`.
-  ///
-  /// Redis exits in this case, so that no client gets an acknowledgement. An embedded node must not end its process,
-  /// and closing the connections looks the same to clients.
-  func disconnectAll() {
+  /// Answers all held replies with an error. Call this when the disk has failed to store writes under
+  /// `appendfsync always`. Redis exits in this case, but an embedded node must not end its process.
+  func failUnstoredWrites(reason: String) {
     guard !queue.isEmpty else { return }
-    let waiting: [HoldQueue.Item] = queue.removeAll()
     log(
       .warning,
       """
-      Can't recover from AOF write error when the AOF fsync policy is 'always': \(heldSessionCount) clients \
-      are disconnected without an answer, and writes are refused until the disk takes them.
+      Can't recover from AOF write error when the AOF fsync policy is 'always': the waiting clients get an error, \
+      and writes are refused until the disk takes them.
       """
     )
-    for item in waiting {
-      switch item {
-      case .output(let session, _): if session.held != nil { cutOff(session) }
-      case .write(let completion):
-        completion(.uncertain("UNCERTAIN the disk did not take the write; it may or may not survive"))
-      case .done: break
-      }
-    }
+    failAll("UNCERTAIN the disk did not take the write (\(oneLine(reason))); it may or may not survive")
   }
 
   /// Discards all of the session's output, whether held or not, and closes its connection.

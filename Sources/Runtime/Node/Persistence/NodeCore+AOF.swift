@@ -193,7 +193,9 @@ extension NodeCore {
     if writeFailure != aof.writeFailure {
       aof.writeFailure = writeFailure
       // With a quorum, other members may have the writes.
-      if writeFailure != nil, quorum == nil, configuration.appendfsync == .always { holding.disconnectAll() }
+      if let writeFailure, quorum == nil, configuration.appendfsync == .always {
+        holding.failUnstoredWrites(reason: writeFailure)
+      }
       updateGates()
     }
     updateHolding()

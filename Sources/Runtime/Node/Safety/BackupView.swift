@@ -64,6 +64,8 @@ package struct BackupView {
   }
 
   var isFailing: Bool { error != nil }
+  /// The backup has this node's data, and follows its writes.
+  var isCurrent: Bool { !isFailing && node.backup.status.word == "ok" }
 
   /// Completes the doctor's sentence "This node …". Nil unless the backup fails, or waits for the previous writer.
   var finding: String? {

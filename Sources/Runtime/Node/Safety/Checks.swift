@@ -12,8 +12,10 @@ package enum Inspection: Sendable {
   case digest(DigestJob)
 }
 
-/// The periodic check of the files, and the clients of TERN CHECK. These also wait for a comparison of the members.
+/// The periodic checks of the files and the directory, and the clients of TERN CHECK. These clients also wait for a
+/// comparison of the members.
 final class Checks: NodePart {
+  var directory: DirectoryWatch = DirectoryWatch()
   /// Steady time.
   private var startedAt: Int64?
   private var isReadingFiles: Bool = false

@@ -1,9 +1,35 @@
 internal import TernEngine
 package import TernFormats
 
-/// Finds out whether a member could store a vote, and would find its files after a restart. Appending to the log proves
-/// neither: an open file outlives its directory. The check only reads metadata, so an idle disk stays idle.
+/// Finds out whether a node could create a file, such as a member's vote, and would find its files after a restart.
+/// Appending to the log proves neither: an open file outlives its directory. The check only reads metadata, so an idle
+/// disk stays idle.
 package struct DirectoryCheck: Sendable {
+  package enum Problem: Hashable, Sendable {
+    case lostFile(name: String)
+    case unusable(reason: String)
+    case readOnly
+    case full
+    /// The check itself hangs.
+    case silent
+
+    /// A predicate for the doctor, which follows the name of the node.
+    func text(isMember: Bool) -> String {
+      switch self {
+      case .lostFile(let name) where isMember:
+        "has lost \(name) from its directory. Restart it, so that it gets its data from the others. "
+          + "If it cannot save, stop it with SHUTDOWN NOSAVE"
+      case .lostFile(let name):
+        "has lost \(name) from its directory. Do not stop it before BGREWRITEAOF has written its data again"
+      case .unusable(let reason): "cannot use its directory: \(reason)"
+      case .readOnly:
+        "may not write to its directory\(isMember ? ", so it could not vote" : ""). Check the permissions and the mount"
+      case .full: isMember ? "has a full disk, so it could not vote" : "has a full disk. Free some space"
+      case .silent: "has a disk that does not answer"
+      }
+    }
+  }
+
   /// Enough for a new file of promises.
   private static let roomBytesMin: Int64 = Int64(QuorumState.bytesMax)
 
@@ -12,33 +38,28 @@ package struct DirectoryCheck: Sendable {
 
   init(_ node: NodeCore) {
     let log: AOFStore.Configuration = node.configuration.logFiles(tag: "")
+    let promises: [String] = node.quorum == nil ? [] : [node.configuration.quorumStatePath]
     directory = node.configuration.dataDirectory
-    files = [node.configuration.quorumStatePath] + (node.aof.isCurrent ? [log.path(log.manifestName)] : [])
+    files = promises + (node.aof.isCurrent ? [log.path(log.manifestName)] : [])
   }
 
-  /// Returns the problem as a predicate. Blocks.
+  /// Blocks.
   ///
   /// - Parameters:
   ///   - isWritable: the process may create files in the directory
   ///   - room: the bytes that it can add there; nil if that is unknown
-  package func run(on fileSystem: any FileSystem, isWritable: Bool, room: Int64?) -> String? {
+  package func run(on fileSystem: any FileSystem, isWritable: Bool, room: Int64?) -> Problem? {
     do throws(FileSystemError) {
       for path in files where try fileSystem.status(of: path) == nil {
-        let name: Substring = path.split(separator: "/").last ?? ""
-        return "has lost \(name) from its directory. Restart it, so that it gets its data from the others. "
-          + "If it cannot save, stop it with SHUTDOWN NOSAVE"
+        return .lostFile(name: FilePaths.name(of: path))
       }
     } catch {
-      return "cannot use its directory: \(error.reason)"
+      return .unusable(reason: error.reason)
     }
-    guard isWritable else {
-      return "may not write to its directory, so it could not vote. Check the permissions and the mount"
-    }
-    return room ?? .max < Self.roomBytesMin ? "has a full disk, so it could not vote" : nil
+    guard isWritable else { return .readOnly }
+    return room ?? .max < Self.roomBytesMin ? .full : nil
   }
 
   /// Called under the node's lock with the result of `run`.
-  package func finish(problem: String?, _ node: NodeCore) {
-    node.coordination?.preflight.directoryChecked(problem: problem)
-  }
+  package func finish(problem: Problem?, _ node: NodeCore) { node.checks.directory.checked(problem: problem) }
 }

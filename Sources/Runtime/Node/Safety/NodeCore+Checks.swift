@@ -9,6 +9,12 @@ extension NodeCore {
     }
     checks.answerIfComplete(with: quorum?.comparison.findings)
     program.auditor?.advance(in: engine, now: steadyTime, isAsked: false)
+    // A member's `Preflight` does this.
+    if quorum == nil, aof.isOn { watchDirectory() }
+  }
+
+  func watchDirectory() {
+    if checks.directory.takeDueCheck(now: steadyTime) { order(.peer(.checkDirectory(DirectoryCheck(self)))) }
   }
 
   /// Precedes a diagnosis, so that it covers the present records unless there are many.

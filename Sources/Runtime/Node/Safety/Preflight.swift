@@ -4,9 +4,8 @@ import TernQuorum
 /// Checks once a second whether this member could vote and lead. The findings reach every doctor with the member's
 /// status.
 struct Preflight {
+  static let memoryDefect: String = "has too little memory to spare. Give it more, or delete keys"
   private static let periodMilliseconds: Int64 = 1000
-  /// A directory that has not answered for this many rounds is on a disk that hangs.
-  private static let silentRoundsMax: Int = 5
 
   /// The directives that change what clients get when another member leads.
   private static let compared: [String] = [
@@ -27,9 +26,6 @@ struct Preflight {
   /// final.
   private var followerCount: Int = 0
   private var lacksMemory: Bool = false
-  /// The rounds since the driver was asked to check the directory; nil after its answer.
-  private var silentRounds: Int?
-  private var hasCheckFailed: Bool = false
   private var directoryProblem: String?
   private var saveProblem: String?
 
@@ -37,6 +33,7 @@ struct Preflight {
     MirrorObstacles(node).describe(in: &outlook)
     outlook.outsideDigest = node.quorum?.outsideDigest
     outlook.hasSavePressure = node.isMemoryShort && node.memoryBudget.asksWritersToWait
+    directoryProblem = node.checks.directory.problem?.text(isMember: true)
     saveProblem = node.quorum?.following.pressure.defect(now: node.steadyTime)
     if node.steadyTime >= dueAt || followerCount != node.engine.derived.followers.count {
       followerCount = node.engine.derived.followers.count
@@ -48,15 +45,7 @@ struct Preflight {
     if areSettingsStale { outlook.settings = Self.settings(of: node) }
     areSettingsStale = false
     gatherCautions(of: node)
-    if silentRounds == nil { node.order(.peer(.checkDirectory(DirectoryCheck(node)))) }
-    silentRounds = silentRounds.map { $0 + 1 } ?? 0
-  }
-
-  /// A problem counts from the second time, since a check may overlap with an exchange of the files.
-  mutating func directoryChecked(problem: String?) {
-    directoryProblem = hasCheckFailed ? problem : nil
-    hasCheckFailed = problem != nil
-    silentRounds = nil
+    node.watchDirectory()
   }
 
   func addFindings(to local: inout LocalState) {
@@ -66,9 +55,8 @@ struct Preflight {
 
   private var defect: String? {
     if let directoryProblem { return directoryProblem }
-    if silentRounds ?? 0 >= Self.silentRoundsMax { return "has a disk that does not answer" }
     if let saveProblem { return saveProblem }
-    return lacksMemory ? "has too little memory to spare. Give it more, or delete keys" : nil
+    return lacksMemory ? Self.memoryDefect : nil
   }
 
   private mutating func gatherCautions(of node: NodeCore) {

@@ -87,7 +87,8 @@ package struct NodeStatus {
     guard node.loading == nil, node.quorum == nil || node.quorum?.machine != nil else {
       return ["DOWN: this node is loading its data."]
     }
-    let findings: [String?] = [node.housekeeping.writerWaits.finding(now: node.steadyTime), BackupView(node).finding]
+    let backup: String? = node.offersQuorum ? BackupView(node).finding : nil
+    let findings: [String?] = [node.housekeeping.writerWaits.finding(now: node.steadyTime), backup]
     let cautions: [String] = findings.compactMap { $0.map { "This node \($0)." } }
     let differences: [String] = node.quorum?.comparison.findings.notes(steadyTime: node.steadyTime) ?? []
     let refusals: [String] = node.upstream.refusal.map { ["This node is not connected to its primary. \($0)"] } ?? []
@@ -95,10 +96,7 @@ package struct NodeStatus {
   }
 
   private func diagnosisWithoutCoordinator(alarms: [String]) -> [String] {
-    guard let machine = node.quorum?.machine, !node.isMixed else {
-      let advice: String = "For automatic failover without loss, run three instances with tern-join."
-      return ["AT RISK: this node has no quorum, so a failover can lose acknowledged writes.", advice] + alarms
-    }
+    guard let machine = node.quorum?.machine, !node.isMixed else { return diagnosisWithoutQuorum + alarms }
     guard node.leads else {
       return [
         "UNKNOWN: sentinels hold the elections here, and only the leader knows the members' state.",
@@ -140,6 +138,8 @@ package struct NodeStatus {
       return node.engine.settings.emptyStartText
     } else if !isServing {
       return node.clusterWait ?? "this node is not connected to its primary"
+    } else if let refusal: String = diskRefusal {
+      return "this node \(refusal)"
     }
     if node.configuration.appendonly, node.quorum != nil, node.data.files != .matching {
       return "this node is writing its data to its files"
