@@ -3,8 +3,8 @@
 package struct LogFileWalk {
   package enum End: Hashable, Sendable {
     case whole
-    /// The file ends within the block whose line begins here, or `LogFiller` shows that nothing from here on is
-    /// complete.
+    /// The file ends within the block whose line begins here, or `LogFiller` or zeros show that nothing from here on
+    /// was synced.
     case torn(at: Int, isCounted: Bool)
     /// The block whose line begins here does not have its checksum.
     case damaged(at: Int)
@@ -25,6 +25,7 @@ package struct LogFileWalk {
   /// Without filler, once that is found.
   private var byteCount: Int
   private let isLast: Bool
+  private let mark: Int
   private let pace: (Int) -> Bool
   private var window: [UInt8] = []
   private var windowStart: Int = 0
@@ -35,6 +36,7 @@ package struct LogFileWalk {
   /// - Parameters:
   ///   - isBase: the file has no blocks
   ///   - isLast: the file may end in filler
+  ///   - mark: the size that the file had at a sync
   ///   - pace: is told the size of each read; returning false ends the walk with an error
   package init(
     _ file: any OpenFile, isBase: Bool, isLast: Bool = false, mark: Int = 0,
@@ -44,6 +46,7 @@ package struct LogFileWalk {
   {
     self.file = file
     self.isLast = isLast
+    self.mark = mark
     self.pace = pace
     byteCount = try file.byteCount()
     while digest.byteCount < byteCount, end == .whole, !isBase {
@@ -63,7 +66,7 @@ package struct LogFileWalk {
     guard let line = try line(at: start), line.last == 13, let block = LogBlock(line: line.dropLast()) else {
       if try endsAtFiller(in: start..<start + LogBlock.lineBytesMax) { return }
       guard let next = try endOfItem(at: start) else {
-        end = .malformed(at: start)
+        if try !endsAtUnwrittenSector(from: start) { end = .malformed(at: start) }
         return
       }
       return try addLoose(upTo: min(next, byteCount))
@@ -78,6 +81,7 @@ package struct LogFileWalk {
     }
     if try endsAtFiller(in: start..<limit) { return }
     if block.isCounted, try isContinued(first..<min(limit, byteCount)) { return try addLoose(upTo: first) }
+    if limit <= byteCount, try endsAtUnwrittenSector(from: start) { return }
     end = limit > byteCount ? .torn(at: start, isCounted: block.isCounted) : .damaged(at: start)
   }
 
@@ -101,6 +105,36 @@ package struct LogFileWalk {
     end = .torn(at: block.lowerBound, isCounted: lastOther != nil)
     hasGap = lastOther ?? 0 > firstFiller ?? .max
     byteCount = block.lowerBound
+    return true
+  }
+
+  /// Ends the walk at the faulty bytes at `start`, if they are the last write before a power failure. A file system may
+  /// store a file's new size before its bytes, which then read as zeros up to the end of their sector.
+  ///
+  /// With `appendfsync always`, only one block of the log is unsynced at a time. If more follow, they may have been
+  /// acknowledged, so the file counts as damaged.
+  private mutating func endsAtUnwrittenSector(from start: Int) throws(FileSystemError) -> Bool {
+    guard isLast, intactByteCount == start, start >= mark else { return false }
+    var hasZeros: Bool = false
+    var hasCommands: Bool = false
+    var lastBlockEnd: Int?
+    var at: Int = start
+    while at < byteCount {
+      let sector: [UInt8] = Array(try bytes(at: at, count: LogFiller.sectorBytes - at % LogFiller.sectorBytes))
+      hasZeros = hasZeros || sector.last == 0
+      hasCommands = hasCommands || sector.contains(UInt8(ascii: "*"))
+      for index in sector.indices where sector[index] == UInt8(ascii: "#") {
+        guard let line = try line(at: at + index), let block = LogBlock(line: line.dropLast()) else { continue }
+        lastBlockEnd = at + index + line.count + 1 + block.byteCount
+        if block.isCounted, lastBlockEnd ?? 0 < byteCount { return false }
+      }
+      at += sector.count
+    }
+    // Redis writes no blocks, so nothing shows how many of its commands were synced.
+    let mayBeRedisFile: Bool = start == 0 && lastBlockEnd == nil && hasCommands
+    guard hasZeros, !mayBeRedisFile else { return false }
+    end = .torn(at: start, isCounted: true)
+    byteCount = start
     return true
   }
 

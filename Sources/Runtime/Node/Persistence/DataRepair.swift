@@ -80,8 +80,15 @@ package struct DataRepair {
     switch damage.kind {
     // Loading reports these in Redis's words.
     case .malformed, .missing: return
-    case .gone: notices.append(.warning("The files of the append-only log have been removed since the last start"))
-    case .shortened where configuration.aofLoadTruncated:
+    case .gone:
+      throw AOFError(
+        .missingFile, file: damage.file,
+        """
+        The files of the append-only log have been removed since the last start, and their writes are missing. Put \
+        them back, or remove \(store.configuration.sealPath) to start without them
+        """)
+    // The seal proves that these writes were synced, so only the user's own directive accepts their loss.
+    case .shortened where configuration.aofLoadTruncated && configuration.states("aof-load-truncated"):
       notices.append(
         .warning(
           "!!! Warning: \(damage). Writes are lost. It is loaded anyway because aof-load-truncated is enabled !!!"))
