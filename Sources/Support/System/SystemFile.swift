@@ -40,8 +40,8 @@ package enum SystemFile {
     package let permissions: UInt32
     /// Seconds and nanoseconds since 1970, of the last change of anything but the time of access.
     package let changeMark: String
-    /// The same for the contents.
-    package let modificationMark: String
+    /// When the contents last changed, since 1970.
+    package let modifiedAt: Duration
 
     init(_ status: tern_status) {
       kind = status.is_file ? .file : status.is_directory ? .directory : status.is_socket ? .socket : .other
@@ -50,7 +50,7 @@ package enum SystemFile {
       owner = status.owner
       permissions = status.permissions
       changeMark = "\(status.changed_seconds).\(status.changed_nanoseconds)"
-      modificationMark = "\(status.modified_seconds).\(status.modified_nanoseconds)"
+      modifiedAt = .seconds(status.modified_seconds) + .nanoseconds(status.modified_nanoseconds)
     }
   }
 

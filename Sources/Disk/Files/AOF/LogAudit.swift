@@ -39,6 +39,11 @@ package struct LogAudit: Sendable {
   package private(set) var torn: (file: String, offset: Int, isCounted: Bool)?
   var digests: [String: FileDigest] = [:]
 
+  /// Whether a server without checksums, such as Redis, may have written a part of the log.
+  package var mayHaveForeignWrites: Bool {
+    seal == nil || digests.contains { $0.key.hasSuffix(".incr.aof") && $0.value.hasLoose }
+  }
+
   /// Leaves out the filler of the last file, and a block that was being written over it.
   package func trimming(_ plan: AOFLoadPlan) -> AOFLoadPlan {
     var plan: AOFLoadPlan = plan

@@ -38,8 +38,11 @@ package struct FileStatus: Hashable, Sendable {
   package var isDirectory: Bool
   /// Differs for a copy, even one that keeps all attributes; empty if the file system cannot tell.
   package var identity: String
+  /// When the contents last changed, since 1970; nil if the file system cannot tell.
+  package var modifiedAt: Duration?
 
-  package init(byteCount: Int, isDirectory: Bool, identity: String = "") {
+  package init(byteCount: Int, isDirectory: Bool, identity: String = "", modifiedAt: Duration? = nil) {
+    self.modifiedAt = modifiedAt
     self.identity = identity
     self.byteCount = byteCount
     self.isDirectory = isDirectory

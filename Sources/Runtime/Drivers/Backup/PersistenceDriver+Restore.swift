@@ -55,6 +55,7 @@ extension PersistenceDriver {
     }
     if let restoration, objection == nil { restored = try restore(restoration, configuration) }
     if restored == nil, !configuration.backup.restoresReadOnly {
+      try refuseIgnoredFiles(configuration)
       try load()
       let position: BackupClaims.Position? = core.get(nil, \.loadedPosition)
       if let restoration, let position {
@@ -167,25 +168,13 @@ extension PersistenceDriver {
       return nil
     }
     do throws(BackupError) {
-      try setFilesAside(configuration)
+      try FolderStore.fs { () throws(FileSystemError) in
+        try setLogAside(configuration, with: [configuration.rdbPath], because: "the backup has later writes")
+      }
       core { $0.engine.install($0.engine.stageKeyspace()) }
       return try load(fetched, restoration, configuration)
     } catch {
       throw StartError("Cannot restore from \(restoration.location): \(error)")
-    }
-  }
-
-  private func setFilesAside(_ configuration: Configuration) throws(BackupError) {
-    let log: AOFStore.Configuration = configuration.aofStore
-    try FolderStore.fs { () throws(FileSystemError) in
-      // The manifest goes first, so that an interruption leaves no log with missing files.
-      let all: [String] =
-        [configuration.rdbPath, log.sealPath, log.path(log.manifestName)] + (try log.paths(fileSystem))
-      var paths: [String] = []
-      for path in all where !paths.contains(path) { if try fileSystem.status(of: path) != nil { paths.append(path) } }
-      printNotices(
-        try configuration.aside(fileSystem).keep(paths, because: "the backup has later writes", now: core.now()))
-      for path in paths { try fileSystem.remove(path) }
     }
   }
 

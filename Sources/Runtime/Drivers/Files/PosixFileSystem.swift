@@ -27,7 +27,8 @@ package struct PosixFileSystem: FileSystem {
     do throws(SystemError) {
       let status: SystemFile.Status = try SystemFile.status(of: path)
       return FileStatus(
-        byteCount: status.byteCount, isDirectory: status.kind == .directory, identity: status.changeMark)
+        byteCount: status.byteCount, isDirectory: status.kind == .directory, identity: status.changeMark,
+        modifiedAt: status.modifiedAt)
     } catch {
       if error.code == Errno.notFound { return nil }
       throw Self.error(.status, path, error)

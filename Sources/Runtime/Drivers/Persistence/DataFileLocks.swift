@@ -33,7 +33,7 @@ final class DataFileLocks: @unchecked Sendable {
     }
     let directory = configuration.dataDirectory
     let names = part.names(configuration)
-    let path = FilePaths.join(directory, ".\(names.joined(separator: ".")).lock")
+    let path: String = part.lockPath(configuration)
     if mutex.withLock({ held[path] != nil }) { return }
     let advice = DirectoryAdvice(setting: configuration.directorySetting)
     let lock: (any FileLock)?
@@ -67,6 +67,19 @@ final class DataFileLocks: @unchecked Sendable {
     }
   }
 
+  /// For a part that this node has not locked.
+  func isHeldByOther(_ part: Part, _ configuration: Configuration) -> Bool {
+    let path: String = part.lockPath(configuration)
+    do throws(FileSystemError) {
+      guard try fileSystem.status(of: path) != nil else { return false }
+      let lock: (any FileLock)? = try fileSystem.lock(path, owner: Self.mark)
+      lock?.release()
+      return lock == nil
+    } catch {
+      return false
+    }
+  }
+
   /// The process and its host, since the server is process 1 in every container.
   private static let mark = "\(FileClock.processID)\n\(Machine.hostName)\n"
 
@@ -93,6 +106,10 @@ final class DataFileLocks: @unchecked Sendable {
 }
 
 extension DataFileLocks.Part {
+  fileprivate func lockPath(_ configuration: Configuration) -> String {
+    FilePaths.join(configuration.dataDirectory, ".\(names(configuration).joined(separator: ".")).lock")
+  }
+
   /// The names of the locked files in the directory.
   fileprivate func names(_ configuration: Configuration) -> [String] {
     switch self {

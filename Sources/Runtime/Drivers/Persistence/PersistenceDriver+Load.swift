@@ -118,8 +118,10 @@ extension PersistenceDriver {
 
   /// Returns the step that lets the writer continue the files. Until then they can still be given up.
   func loadAOF(_ configuration: Configuration) throws(StartError) -> () throws(StartError) -> Void {
+    var mayHaveForeignWrites: Bool = true
     var store: AOFStore = try repair(configuration) { repair throws(AOFError) in
-      try repair.openLog(configuration.aofStore)
+      defer { mayHaveForeignWrites = repair.mayHaveForeignWrites }
+      return try repair.openLog(configuration.aofStore)
     }
     printNotices(store.takeNotices())
     // Redis starts empty here, and users have lost data by switching `appendonly` on in the configuration of a server
@@ -134,6 +136,13 @@ extension PersistenceDriver {
     } catch {
       throw StartError(error)
     }
+    let ignored: IgnoredFiles = IgnoredFiles(fileSystem, configuration)
+    if !store.isEmpty,
+      let finding = ignored.unloggedSnapshot(beside: scan.log, mayHaveForeignWrites: mayHaveForeignWrites)
+    {
+      try giveUpEmptyLog(for: finding, configuration)
+      return try loadAOF(configuration)
+    }
     if let id = scan.log.replicationID {
       core {
         $0.adoptLoggedHistory(
@@ -142,6 +151,7 @@ extension PersistenceDriver {
       }
     }
     return { [self, store, log = scan.log, database = scan.databaseIndex] () throws(StartError) in
+      recordSnapshotAsLogged(configuration)
       if log.replicationID != nil { aof?.files.index.adopt(log.increments) }
       if let start: Int64 = log.marks.first, let bytes: [UInt8] = aof?.files.index.readToEnd(from: start) {
         core { $0.adoptLoadedCheckpoints(log, log: bytes) }

@@ -139,7 +139,10 @@ package final class PersistenceDriver: @unchecked Sendable {
   package func handle(_ effect: NodeEffect) -> Bool {
     let threads = state.withLock { isOver ? nil : self.threads }
     switch effect {
-    case .startAOF: threads?.aof.post(.start)
+    case .startAOF:
+      threads?.aof.post(.start)
+      // On the saver's thread, so that it follows a save that began while the log was off.
+      threads?.saver.run { self.recordSnapshotAsLogged(self.core.get(Configuration()) { $0.configuration }) }
     case .stopAOF: threads?.aof.post(.stop)
     case .rewriteAOF: threads?.aof.post(.rewrite)
     case .reloadLog(let end): if let aof = threads?.aof { aof.post(.run { self.reloadLog(upTo: end, aof.files) }) }

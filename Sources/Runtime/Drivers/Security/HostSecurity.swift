@@ -89,14 +89,14 @@ final class HostSecurity: Sendable {
   private struct FileStamp: Hashable, Sendable {
     let identity: SystemFile.Identity
     let bytes: Int
-    let modification: String
+    let modification: Duration
 
     /// Describes the file that a link names, since mounted secrets are renewed by changing a link.
     init?(_ path: String) {
       guard let status: SystemFile.Status = try? SystemFile.status(of: path) else { return nil }
       identity = status.identity
       bytes = status.byteCount
-      modification = status.modificationMark
+      modification = status.modifiedAt
     }
   }
 

@@ -21,6 +21,8 @@ package struct DataRepair {
   package private(set) var notices: [AOFNotice] = []
   /// How far the log once went. Files that the seal does not know must go at least as far: see `NodeCore.noteSealed`.
   package private(set) var sealed: QuorumPosition?
+  /// See `LogAudit.mayHaveForeignWrites`.
+  package private(set) var mayHaveForeignWrites: Bool = true
 
   package init(_ fileSystem: any FileSystem, _ configuration: Configuration, now: Int64, plants: QuorumPlants = []) {
     self.fileSystem = fileSystem
@@ -49,6 +51,7 @@ package struct DataRepair {
     }
     let audit: LogAudit = try store.audit()
     sealed = audit.lastSeal.map { QuorumPosition(historyEpoch: $0.historyEpoch, offset: $0.offset) }
+    mayHaveForeignWrites = audit.mayHaveForeignWrites
     var damage: LogAudit.Damage? = audit.damage
     // A seal has vouched for the base, or else its own checksum must. That also says where the damage is.
     var baseError: RDBError?

@@ -18,7 +18,7 @@ extension NodeCore {
     history.sign(as: ReplicationOrigin(process.identity, configuration), isNew: !follows)
   }
 
-  var holdsNothing: Bool { safeStart.keyCount + engine.definitionCount == 0 }
+  package var holdsNothing: Bool { safeStart.keyCount + engine.definitionCount == 0 }
 
   /// Returns an error for PSYNC if the replica would lose data that this node has lost.
   func emptyStartRefusal(_ request: [[UInt8]], of session: Session) -> CommandError? {
