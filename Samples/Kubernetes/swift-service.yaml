@@ -48,8 +48,6 @@ spec:
             - {name: TERN_DIRECTORY, value: /data}
             - {name: TERN_CLUSTER_JOIN, value: counter-peers}
             - {name: TERN_CLUSTER_SIZE, value: "3"}
-            # Redis clients can use any instance.
-            - {name: TERN_CLUSTER_FORWARD, value: "yes"}
             - name: TERN_PASSWORD
               valueFrom:
                 secretKeyRef: {name: counter, key: password}

@@ -41,9 +41,8 @@ spec:
           # Built from Samples/Docker/Dockerfile, and pushed to your registry.
           image: tern
           args: [
-            tern-server, --dir, /data, --appendonly, "yes", --save, "",
-            --tern-join, tern-peers, --tern-size, "3", --tern-forward, "yes", --tern-cluster, mymaster,
-            --requirepass, $(REDISCLI_AUTH), --masterauth, $(REDISCLI_AUTH),
+            tern-server, --dir, /data, --tern-join, tern-peers, --tern-size, "3", --tern-cluster, mymaster,
+            --requirepass, $(REDISCLI_AUTH),
           ]
           env:
             - name: REDISCLI_AUTH

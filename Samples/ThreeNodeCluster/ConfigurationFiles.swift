@@ -38,6 +38,7 @@ struct ConfigurationFiles {
       "save 300 10",
       "save 60 10000",
       "appendonly yes",
+      "appendfsync always",
       "appendfilename \"appendonly.aof\"",
       "",
       "# DEBUG DIGEST compares the three datasets after each failover",
