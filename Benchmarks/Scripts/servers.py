@@ -202,6 +202,8 @@ class Server:
         self.is_temporary = directory is None
         self.directory = directory or tempfile.mkdtemp(prefix="tern-benchmark-")
         self.options = ["--port", self.port, "--bind", "127.0.0.1", "--dir", self.directory, "--save", "", "--appendonly", "yes" if appends else "no",
+                        # Stated for both sides, since Tern's default is `always`.
+                        "--appendfsync", "everysec",
                         "--protected-mode", "no", "--maxclients", "12000", "--repl-diskless-sync-delay", "0",
                         *(certificate.options(self.tls_port) if certificate else []), *options]
         self.start()

@@ -306,7 +306,8 @@ class Cluster:
                 return "replica %s: %s" % (host, info)
         if not self.sentinels:
             diagnosis = self.ask(primary, "TERN", "DOCTOR")
-            return "" if isinstance(diagnosis, list) and diagnosis[0].startswith("SAFE") else str(diagnosis)
+            # Voters that were told not to sync are never SAFE.
+            return "" if isinstance(diagnosis, list) and "takes writes, and it can lose" in diagnosis[0] else str(diagnosis)
         for address in self.sentinel_addresses():
             state = pairs(ask(address, "SENTINEL", "MASTER", GROUP))
             if state["flags"] != "master" or state["num-other-sentinels"] != str(len(self.sentinels) - 1) or state["num-slaves"] != str(others):
