@@ -22,7 +22,7 @@ plants        release  tests     15       1       1       any
 differential  release  tests     4        1       1       any
 fuzz          release  tests     3        500000  1       any
 lua           release  tests     3        34      1       any
-crash         release  tests     5        1       1       any
+crash         release  tests     7        1       1       root
 restore       release  tests     4        1       1       any
 versions      release  tests     24       1       1       any
 balancer      release  tests     3        1       1       any
@@ -143,7 +143,7 @@ check_restore() { Tests/Processes/Faults/restore.py --tern "$server" --seed "$1"
 # Each older release is built once, by its own scripts. TERN_OLDER_TICKETS names an existing build instead.
 check_versions() {
   local release folder older
-  for release in ede58a99 c48d2730; do
+  for release in c7d93488 ede58a99; do
     folder=.build/older/$release
     older=${TERN_OLDER_TICKETS:-$folder/.build/plain/debug/Tickets}
     if [ -z "${TERN_OLDER_TICKETS:-}" ] && [ ! -x "$older" ]; then

@@ -88,8 +88,6 @@ run_cluster() {
   local prefix=700 commands instance
   while is_taken "${prefix}1" || is_taken "${prefix}2" || is_taken "${prefix}3"; do prefix=$((prefix + 1)); done
   commands=$(block sh 1 | grep -v '^swift build$')
-  # So that redis-cli can write below, whichever instance leads.
-  export TERN_CLUSTER_FORWARD=true
   eval "${commands//700/$prefix}" >>output 2>&1
   for instance in 1 2 3; do
     expect 3 "$prefix$instance" get starts

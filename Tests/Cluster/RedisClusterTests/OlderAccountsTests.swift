@@ -59,7 +59,7 @@ import Testing
 
   enum Subject: CaseIterable { case ids, indexes, versions, results, jobs }
 
-  private static let versions = ["c48d2730", "ede58a99"]
+  private static let versions = ["c48d2730", "ede58a99", "c7d93488"]
 
   private let decomposed = "e\u{301}"
   private let time = Date(timeIntervalSince1970: 1_780_000_000.25)

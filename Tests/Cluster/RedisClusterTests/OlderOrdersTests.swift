@@ -25,7 +25,7 @@ import Testing
 
   private struct Mail: Job { var to: String }
 
-  private static let versions = ["929bcfcd", "c48d2730", "ede58a99"]
+  private static let versions = ["929bcfcd", "c48d2730", "ede58a99", "c7d93488"]
 
   private func continueWork(on store: any KeyspaceLeading) async throws {
     let (customers, orders, services) = (store.collection(Customer.self), store.collection(Order.self), Services(store))

@@ -6,7 +6,9 @@ import Testing
 
 /// Servers start from the files that earlier versions wrote: Tests/Compatibility/DataFiles/make.sh wrote them.
 @Suite(.long) struct OlderFilesTests {
-  private static let versions: [String] = ["b95f921", "0161af38", "2de9dd34", "929bcfcd", "c48d2730", "ede58a99"]
+  private static let versions: [String] = [
+    "b95f921", "0161af38", "2de9dd34", "929bcfcd", "c48d2730", "ede58a99", "c7d93488",
+  ]
   /// Those with users, mirrors and names.
   private static let laterVersions: [String] = Array(versions.dropFirst())
   /// Those with checksums, modules, backups and discovery.
@@ -54,6 +56,21 @@ import Testing
     await server.stop()
     let again = try await server.restarted()
     #expect(try await again.ask("DEBUG", "DIGEST").text == expected)
+  }
+
+  @Test(arguments: versions, ["rdb", "aof"])
+  func `a server with default settings reads the data whole, and logs from there`(
+    version: String, kind: String
+  ) async throws {
+    let directory = try TemporaryDirectory(dataFiles: "\(version)/\(kind)")
+    try directory.write(Array("enable-debug-command local\n".utf8), to: "server.conf")
+    let server = try await start(directory)
+    #expect(try await server.ask("DEBUG", "DIGEST").text == digest(directory))
+    #expect(server.log.contains("turn the log off with 'appendonly no'"))
+    #expect(try await server.ask("SET", "later", "1").text == "OK")
+    let expected = try await server.ask("DEBUG", "DIGEST").text
+    try await ServerProcess.kill([server])
+    #expect(try await server.restarted().ask("DEBUG", "DIGEST").text == expected)
   }
 
   @Test(arguments: versions) func `a member of a quorum keeps its promise and its data`(version: String) async throws {

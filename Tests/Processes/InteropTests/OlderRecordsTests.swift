@@ -26,7 +26,7 @@ import Testing
     init(migrating old: CustomerV1) { (id, names) = (old.id, [old.name]) }
   }
 
-  @Test(arguments: ["2de9dd34", "929bcfcd", "c48d2730", "ede58a99"])
+  @Test(arguments: ["2de9dd34", "929bcfcd", "c48d2730", "ede58a99", "c7d93488"])
   func `records are found by their indexes, a cursor goes on, and no id is used twice`(version: String) async throws {
     let folder = try TemporaryDirectory(dataFiles: "\(version)/records")
     let node = try Node(configuration: .init(directory: folder.path, persistence: .appendOnly(.everySecond)))

@@ -78,7 +78,8 @@ final class ServerProcess: Sendable {
       lines = [kept, "port \(chosen)"]
     } else {
       lines = ["port \(chosen)", "bind 127.0.0.1", "dir \(QuotedArguments.quote(directory.path.utf8))"]
-      if role == .data { lines += ["enable-debug-command local", "repl-diskless-sync-delay 0"] }
+      // Redis's persistence for both programs, so that tests can compare them.
+      if role == .data { lines += ["enable-debug-command local", "repl-diskless-sync-delay 0", "appendonly no"] }
       if let password { lines += ["requirepass \(password)"] + (role == .data ? ["masterauth \(password)"] : []) }
     }
     try (lines + configuration).joined(separator: "\n").appending("\n").write(

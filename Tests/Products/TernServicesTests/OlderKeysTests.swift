@@ -16,7 +16,7 @@ import VirtualClock
     var project: String
   }
 
-  private static let versions: [String] = ["0161af38", "2de9dd34", "929bcfcd", "c48d2730", "ede58a99"]
+  private static let versions: [String] = ["0161af38", "2de9dd34", "929bcfcd", "c48d2730", "ede58a99", "c7d93488"]
 
   private let clock: VirtualClock = VirtualClock()
   /// Keeps the files until the test has ended.

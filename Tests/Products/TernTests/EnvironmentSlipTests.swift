@@ -1,6 +1,8 @@
 import Foundation
 import Logging
 import Tern
+import TernDrivers
+import TernNode
 import TestSupport
 import Testing
 
@@ -14,6 +16,19 @@ import Testing
     let log: Collected = Collected()
     _ = try Node(configuration: configuration, logger: Logger(label: "test") { _ in CollectingHandler(collected: log) })
     return log.all.filter { $0.hasPrefix("warning") }
+  }
+
+  private func inMemory(_ variables: [String: String]) throws -> Node.Configuration {
+    try .init(environment: variables.merging(["TERN_PERSISTENCE": "none"]) { first, _ in first })
+  }
+
+  @Test func `a node from the environment needs a directory, or must decline one`() throws {
+    #expect(refusal([:]).contains("TERN_DIRECTORY is not set"))
+    #expect(try warnings(inMemory([:])).isEmpty)
+    let folder = try TemporaryDirectory()
+    var configuration = try Node.Configuration(environment: [:])
+    configuration.directory = folder.path
+    #expect(try warnings(configuration).isEmpty)
   }
 
   private func refusal(_ variables: [String: String]) -> String {
@@ -44,14 +59,14 @@ import Testing
     ("TERN_LEADER_TIMEOUT", "TERN_LEADER_TIMEOUT_MILLISECONDS"),
   ])
   func `a lesser or doubtful slip is a warning`(typed: String, meant: String) throws {
-    #expect(try warnings(.init(environment: [typed: "1"])).map { $0.contains(meant) } == [true])
+    #expect(try warnings(inMemory([typed: "1"])).map { $0.contains(meant) } == [true])
   }
 
   @Test func `a program may read a variable itself`() throws {
-    var configuration: Node.Configuration = try .init(environment: ["TERN_PASSWORD_FILE": "secret.txt"])
+    var configuration: Node.Configuration = try inMemory(["TERN_PASSWORD_FILE": "secret.txt"])
     configuration.password = "secret"
     #expect(try warnings(configuration).count == 1)
-    #expect(try warnings(.init(environment: ["TERN_PASSWORD_FILE": "secret.txt", "TERN_PASSWORD": "secret"])).isEmpty)
+    #expect(try warnings(inMemory(["TERN_PASSWORD_FILE": "secret.txt", "TERN_PASSWORD": "secret"])).isEmpty)
   }
 
   @Test func `variables of the program and of Kubernetes do not stop a start`() throws {
@@ -65,7 +80,7 @@ import Testing
         variables[service + name] = "1"
       }
     }
-    var configuration: Node.Configuration = try .init(environment: variables)
+    var configuration: Node.Configuration = try inMemory(variables)
     #expect(try warnings(configuration).map { $0.contains("TERN_PORT is ignored") } == [true])
     configuration.port = 0
     #expect(try warnings(configuration).isEmpty)
@@ -97,8 +112,10 @@ import Testing
     let folder: TemporaryDirectory = try TemporaryDirectory()
     var variables: [String: String] = ["TERN_DIRECTORY": folder.path, "TERN_FILE": folder.file("conf")]
     try folder.write(Array("maxmemory 100mb\n".utf8), to: "conf")
-    #expect(try warnings(.init(environment: variables)).count == 1)
+    #expect(try warnings(.init(environment: variables)).isEmpty)
     variables["TERN_PERSISTENCE"] = "always"
+    #expect(try warnings(.init(environment: variables)).isEmpty)
+    try folder.write(Array("appendonly no\n".utf8), to: "conf")
     #expect(refusal(variables).contains("TERN_PERSISTENCE contradicts"))
     try folder.write(Array("appendonly yes\nappendfsync always\n".utf8), to: "conf")
     #expect(try warnings(.init(environment: variables)).isEmpty)
@@ -109,20 +126,41 @@ import Testing
     var configuration = Node.Configuration(directory: folder.path, persistence: .appendOnly(.always))
     configuration.file = folder.file("conf")
 
-    try folder.write(Array("maxmemory 100mb\n".utf8), to: "conf")
-    #expect(try warnings(configuration).map { $0.contains("`persistence` has no effect") } == [true])
+    try folder.write(Array("appendfsync no\n".utf8), to: "conf")
+    #expect(try warnings(configuration).map { $0.contains("`persistence` is overruled") } == [true])
 
     try folder.write(Array("appendonly yes\nappendfsync always\n".utf8), to: "conf")
     #expect(try warnings(configuration).isEmpty)
   }
 
+  @Test(arguments: [
+    (nil, "yes always "), ("maxmemory 100mb", "yes always "), ("save 60 1", "yes always 60 1"),
+    ("appendfsync no", "yes no "), ("appendonly no", "no always 3600 1 300 100 60 10000"),
+  ])
+  func `a directory means a synced log, and a file changes only what it states`(
+    file: String?, expected: String
+  ) async throws {
+    let folder = try TemporaryDirectory()
+    var configuration = Node.Configuration(directory: folder.path)
+    if let file {
+      try folder.write(Array(file.utf8), to: "conf")
+      configuration.file = folder.file("conf")
+    }
+    let node = try started(configuration)
+    defer { node.stop() }
+    let values = node.host.withCore { core in
+      ["appendonly", "appendfsync", "save"].map { String(decoding: core.configuration.value(of: $0) ?? [], as: UTF8.self) }
+    }
+    #expect(values.joined(separator: " ") == expected)
+  }
+
   #if Configuration
     @Test func `a reader's common slips are named, and its flags are read`() throws {
-      let reader: ConfigReader = ConfigReader(provider: InMemoryProvider(values: ["join": "peers"]))
+      let reader: ConfigReader = ConfigReader(provider: InMemoryProvider(values: ["join": "peers", "persistence": "none"]))
       #expect(try warnings(.init(reader: reader)).map { $0.contains("cluster.join") } == [true])
       let typed: ConfigReader = ConfigReader(
-        provider: InMemoryProvider(values: ["cluster.join": "peers", "cluster.forward": true]))
-      #expect(try Node.Configuration(reader: typed).cluster?.forwardsWrites == true)
+        provider: InMemoryProvider(values: ["cluster.join": "peers", "cluster.forward": false]))
+      #expect(try Node.Configuration(reader: typed).cluster?.forwardsWrites == false)
     }
   #endif
 }

@@ -127,9 +127,21 @@ import Testing
     let intact: [UInt8] = try disk.bytes(Self.increment)
     try disk.write(intact + rest.utf8, to: Self.increment)
     let node: SteppedNode = try start(disk) { Self.configure(&$0, isMember: true) }
-    #expect(
-      try disk.bytes(Self.increment).starts(with: intact + "#~".utf8)
-        && node.log.contains { $0.contains("not a command") })
+    #expect(try disk.bytes(Self.increment).starts(with: intact + "#~".utf8))
+    #expect(node.log.contains { $0.contains(rest.hasSuffix("\0") ? "Truncating the AOF" : "not a command") })
+  }
+
+  @Test func `zeros are not taken for a power failure's if they were synced, or if later blocks follow`() throws {
+    let disk: MemoryFileSystem = try files().disk
+    let intact: [UInt8] = try disk.bytes(Self.increment)
+    let places: [Range<Int>] = blocks(of: intact)
+    let zeros: [UInt8] = [UInt8](repeating: 0, count: 1024)
+    try disk.write(Array(intact[..<places[3].lowerBound] + zeros), to: Self.increment)
+    #expect(throws: StartError.self) { try start(disk) }
+    try disk.remove(Self.seal)
+    let hole: [UInt8] = intact[..<places[1].lowerBound] + zeros + intact[places[2].lowerBound...]
+    try disk.write(hole, to: Self.increment)
+    #expect(throws: StartError.self) { try start(disk) }
   }
 
   @Test(arguments: ["missing", "repeated", "swapped", "foreign"])
@@ -150,7 +162,7 @@ import Testing
     let error: StartError? = #expect(throws: StartError.self) { try start(disk) { $0.backup.directory = "/backup" } }
     #expect(error?.offset == (fault == "repeated" ? places[1].upperBound : places[1].lowerBound))
     #expect(
-      error?.message.contains("--restore /backup") == true && error?.message.contains("--check-aof --fix") == true)
+      error?.message.contains("the backup in /backup") == true && error?.message.contains("--check-aof --fix") == true)
   }
 
   @Test func `the increment of another log is refused, even if it is shorter`() throws {
@@ -172,14 +184,18 @@ import Testing
     #expect(try start(disk).digest == digests.last)
   }
 
-  @Test(.long) func `a single node says that its log has lost its end, wherever it was cut, and then goes on`() throws {
+  @Test(.long) func `a single node whose log has lost synced writes starts only with aof-load-truncated yes`() throws {
+    let stated = try Configuration.parse("dir /data\nappendonly yes\naof-load-truncated yes".utf8, environment: .init())
     let (disk, digests): (MemoryFileSystem, [String]) = try files()
     let bytes: [UInt8] = try disk.bytes(Self.increment)
     for end in bytes.indices {
       let copy: MemoryFileSystem = disk.copy()
       try copy.write(Array(bytes[..<end]), to: Self.increment)
-      #expect(throws: StartError.self, "\(end)") { try start(copy.copy()) { $0.aofLoadTruncated = false } }
-      let node: SteppedNode = try start(copy)
+      #expect(throws: StartError.self, "\(end)") { try start(copy.copy()) }
+      let node: SteppedNode = try start(copy) {
+        $0 = stated
+        $0.enableDebugCommand = .yes
+      }
       #expect(digests.contains(node.digest) && node.log.contains { $0.contains("Writes are lost") }, "\(end)")
       try SteppedNode.Client(node).send([["SET", "later", "1"]])
       node.settle()

@@ -173,7 +173,8 @@ import Testing
           || (moment.promisedOffset == 0 && digests[contents] == states[0].digest),
         "\(mode), before operation \(number), \(moment.next)")
     }
-    #expect(refusals > 0)
+    // With `always`, only the last block can have holes, and the node cuts it off by itself.
+    #expect(mode == .always ? refusals == 0 : refusals > 0, "\(refusals) refusals")
   }
 
   /// How an operation fails.

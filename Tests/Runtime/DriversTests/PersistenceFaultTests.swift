@@ -111,11 +111,9 @@ import Testing
     _ = try writer.call("SET", "a", "1")
     fault.plan(disk)
     fault.set(operation)
-    writer.send("SET", "a", "2")
-    try node.wait("the disconnection") { writer.isKilled }
-    #expect(writer.reply() == nil)
+    #expect(try writer.call("SET", "a", "2").hasPrefix("-UNCERTAIN the disk did not take the write"))
     #expect(try reader.call("SET", "a", "3").hasPrefix("-MISCONF Errors writing to the AOF file: "))
-    #expect(node.hasLogged("clients are disconnected without an answer"))
+    #expect(node.hasLogged("the waiting clients get an error"))
     fault.clear()
     try node.wait("the recovery") { node.get { $0.aof.isOn && $0.aof.lastWriteSucceeded && !$0.aof.isRewriting } }
     #expect(try reader.call("SET", "b", "4") == "+OK\r\n")

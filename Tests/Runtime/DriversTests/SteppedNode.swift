@@ -152,7 +152,8 @@ final class SteppedNode: @unchecked Sendable {
     /// The end of the log after the last request that is answered by now; nil without a reply, or if one is an error.
     var answeredOffset: Int64? {
       collect()
-      return String(decoding: arrived, as: UTF8.self).contains("-MISCONF") ? nil : lastOffset
+      let text = String(decoding: arrived, as: UTF8.self)
+      return text.contains("-MISCONF") || text.contains("-UNCERTAIN") ? nil : lastOffset
     }
 
     /// The replies since the last call; nil if there are none.

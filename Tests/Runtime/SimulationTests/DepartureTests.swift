@@ -18,7 +18,10 @@ import Testing
 
   @Test(arguments: [3, 5])
   func `writes wait with undiminished copies, and go on with an empty instance`(size: Int) throws {
-    let world: World = .discovering(size) { $0.size = size }
+    let world: World = .discovering(size) {
+      $0.size = size
+      $0.keepsSeats = false
+    }
     let (leader, others) = try world.settle(voters: size)
     #expect(Terminal(world, to: leader)("SET k v") == "OK")
     stop(others.prefix(size / 2) + [leader], in: world)
@@ -34,7 +37,7 @@ import Testing
 
   @Test(arguments: [400, 900] as [Int64])
   func `all voters stop together on slow disks, and leave the cluster to the stand-bys`(sync: Int64) throws {
-    let world: World = .discovering(3)
+    let world: World = .discovering(3) { $0.keepsSeats = false }
     let (leader, followers) = try world.settle()
     for host in 3..<6 { world.restart(host) }
     try world.settle()
@@ -53,7 +56,7 @@ import Testing
   }
 
   @Test func `a newcomer that has never met the absent voter can leave again`() throws {
-    let world: World = .discovering(3)
+    let world: World = .discovering(3) { $0.keepsSeats = false }
     let (leader, others) = try world.settle()
     stop(others, in: world)
     for host in [5, 6] {
@@ -68,7 +71,10 @@ import Testing
 
   @Test(arguments: [1, 60, 120] as [Int64])
   func `the last two voters stop together, and leave the cluster to a stand-by`(latency: Int64) throws {
-    let world: World = .discovering(3) { $0.replaceAfter = 60_000 }
+    let world: World = .discovering(3) {
+      $0.replaceAfter = 60_000
+      $0.keepsSeats = false
+    }
     let (leader, others) = try world.settle()
     stop([others[0]], in: world)
     others[0].wipe()
@@ -125,7 +131,7 @@ import Testing
 
   @Test(arguments: [0, 1], [0, 3000] as [Int64])
   func `the last voter to stop restarts with either of the others`(other: Int, pause: Int64) throws {
-    let world: World = .discovering(3)
+    let world: World = .discovering(3) { $0.keepsSeats = false }
     let (leader, others) = try world.settle()
     stop(others, in: world)
     world.run(for: pause)
@@ -135,7 +141,7 @@ import Testing
   }
 
   @Test func `voters that have once restarted in place are replaced by empty instances`() throws {
-    let world: World = .discovering(3)
+    let world: World = .discovering(3) { $0.keepsSeats = false }
     for node in try world.settle().others {
       stop([node], in: world)
       world.restart(node.host)
@@ -152,7 +158,7 @@ import Testing
   }
 
   @Test func `voters that stop together, or have tern-keep-seat, keep their seats`() throws {
-    let world: World = .discovering(3)
+    let world: World = .discovering(3) { $0.keepsSeats = false }
     try world.settle()
     let members = world.presentLeader?.members
     for node in world.nodes[0...2] { world.stop(node) }

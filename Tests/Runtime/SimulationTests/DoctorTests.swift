@@ -87,24 +87,28 @@ import Testing
     expect("AT RISK", finding)
   }
 
-  @Test func `the doctors and the log name a member that has requirepass but no masterauth`() throws {
+  @Test func `members need no masterauth, and cannot lock each other out with a new password`() throws {
     for node in world.nodes.filter(\.isUp) {
       node.configuration.requirepass = Array("secret".utf8)
-      node.configuration.masterauth = node === follower ? nil : Array("secret".utf8)
       world.crash(node.host)
       world.restart(node.host)
     }
     world.run(for: 5000)
-    expect("AT RISK", "has requirepass but no masterauth, so it cannot log in to the others. Set masterauth")
-    #expect(!diagnosis.contains("Start it"))
-    let refusal: String = "refuses this instance: NOAUTH this instance has requirepass but no masterauth"
-    let own: String = try #require(follower.core).status.diagnosis.joined(separator: "\n")
-    #expect(own.contains(refusal))
-    #expect(!own.contains("another cluster"))
-    #expect(world.transcript.contains { $0.contains(refusal) })
-    let repair: [String] = Terminal(world, to: follower).pipeline("AUTH secret", "CONFIG SET masterauth secret")
-    #expect(repair == ["OK", "OK"])
     expect("SAFE")
+    let replies = Terminal(world, to: follower).pipeline("AUTH secret", "CONFIG SET requirepass other")
+    #expect(replies.last?.contains("Change masterauth first") == true)
+  }
+
+  @Test(arguments: ["appendfsync everysec", "appendonly no"])
+  func `a voter that does not sync its writes is a risk`(line: String) throws {
+    let stated = try Configuration.parse("appendonly yes\n\(line)".utf8, environment: .init())
+    world.crash(follower.host)
+    follower.configuration.appendonly = stated.appendonly
+    follower.configuration.appendfsync = stated.appendfsync
+    world.restart(follower.host)
+    try world.settle()
+    let name = try #require(follower.memberName)
+    expect("AT RISK: the cluster takes writes, and it can lose 1", "\(name) acknowledges writes before")
   }
 
   @Test func `a firewall that drops new connections is a risk`() {

@@ -37,14 +37,23 @@ import Testing
     #expect(world.ledger.leaders.count == 1 && world.nodes[3...5].allSatisfy { $0.core?.status.unreadiness != nil })
   }
 
-  @Test func `an instance that sees only itself is not strictly ready`() {
+  @Test func `an empty instance that sees only itself is not ready`() {
     let world: World = .discovering(1)
     world.run(for: 3000)
     let probe = Terminal(world, to: world.nodes[0])
-    #expect(
-      probe.pipeline("TERN READY", "TERN READY STRICT", "TERN READY X") == [
-        "OK", "-NOTREADY 1 of 3 instances are running", "-ERR syntax error",
-      ])
+    #expect(probe("TERN READY") == "-NOTREADY 1 of 3 instances are running")
+    #expect(probe("TERN READY X") == "-ERR syntax error")
+  }
+
+  @Test func `an instance with data is ready while it waits for the others, but not strictly`() throws {
+    let world: World = .discovering(3)
+    try world.settle()
+    for host in 0...2 { world.crash(host) }
+    world.restart(0)
+    world.run(for: 3000)
+    let probe = Terminal(world, to: world.nodes[0])
+    #expect(probe("TERN READY") == "OK")
+    #expect(probe("TERN READY STRICT").hasPrefix("-NOTREADY"))
   }
 
   @Test func `a follower whose stream lags is not ready`() throws {
