@@ -96,7 +96,7 @@ enum CustomCommandSnippets {
 
 enum DocumentationSnippets {
   static func start() throws -> Node {
-    let node = try Node(configuration: .init(port: 6380, directory: "data", persistence: .appendOnly(.always)))
+    let node = try Node(configuration: .init(port: 6380, directory: "data"))
     try node.start()
     return node
   }
@@ -293,7 +293,7 @@ enum DocumentationSnippets {
 
   static func configure() throws -> Node.Configuration {
     var configuration = try Node.Configuration(environment: [
-      "TERN_PORT": "6380", "TERN_DIRECTORY": "data", "TERN_PERSISTENCE": "everysec",
+      "TERN_PORT": "6380", "TERN_DIRECTORY": "data",
     ])
     configuration.text = "maxmemory 256mb"
     return configuration
@@ -335,7 +335,7 @@ enum DocumentationSnippets {
 
   static func backUp() -> Node.Configuration {
     var configuration = Node.Configuration(directory: "/var/lib/shop")
-    configuration.backup = .init(to: .folder("/mnt/backup/shop"), restoresWhenEmpty: true)
+    configuration.backup = .init(to: .folder("/mnt/backup/shop"))
     configuration.restore = .readOnly(from: .folder("/mnt/backup/shop"), at: Date(timeIntervalSinceNow: -600))
     return configuration
   }
