@@ -1,13 +1,14 @@
 #!/usr/bin/env bash
 # Writes the files of small servers into a folder, from where OlderFilesTests start servers again.
 #
-#   Tests/Compatibility/DataFiles/make.sh TERN_SERVER FOLDER [SERVICES [RECORDS [ORDERS [ACCOUNTS [PROJECTS]]]]]
+#   Tests/Compatibility/DataFiles/make.sh TERN_SERVER FOLDER [SERVICES [RECORDS [ORDERS [ACCOUNTS [PROJECTS [VALUES]]]]]]
 #
 # Each folder was written by the programs of its commit. SERVICES is services.swift, built there as the main file of Samples/Trio. Without it,
 # only the files that b95f921 had are written. RECORDS is records.swift, built as the main file of Samples/Embedding. Without it, only the
 # files that 0161af38 had are written. ORDERS is orders.swift, built like SERVICES, for the files that 929bcfcd has added.
 # ACCOUNTS is accounts.swift, built like SERVICES, for those that c48d2730 has added.
 # PROJECTS is projects.swift, built like SERVICES, for those that ede58a99 has added.
+# VALUES is values.swift, built like SERVICES, for those that c7d93488 has added.
 #
 #   git worktree add ../old 2de9dd34
 #   cp Tests/Compatibility/DataFiles/services.swift ../old/Samples/Trio/main.swift && cp Tests/Compatibility/DataFiles/records.swift ../old/Samples/Embedding/main.swift
@@ -19,6 +20,7 @@ records=${4:+$(realpath "$4")}
 orders=${5:+$(realpath "$5")}
 accounts=${6:+$(realpath "$6")}
 projects=${7:+$(realpath "$7")}
+values=${8:+$(realpath "$8")}
 server=$(realpath "$1")
 mkdir -p "$2"
 folder=$(cd "$2" && pwd)
@@ -271,6 +273,29 @@ if [ -n "$projects" ]; then
     wait "$pid" || true
   done
   grep -q 'gets the seat of' "$folder/seats-2.log"
+fi
+
+if [ -n "$values" ]; then
+  rm -rf "$folder/values"
+  mkdir "$folder/values"
+  (cd "$folder/values" && "$values")
+
+  # A log, and the snapshot of a clean stop beside it.
+  start both $'appendonly yes\nenable-debug-command local'
+  fill
+  stop
+
+  # A replica that was promoted, and could not rewrite its configuration.
+  start promoted $'appendonly yes\nenable-debug-command local' --replicaof 127.0.0.1 7000
+  kill -TERM "${pids[-1]}"
+  wait "${pids[-1]}" || true
+  "$server" --port "$port" --appendonly yes --enable-debug-command local --replicaof 127.0.0.1 7000 >"$folder/promoted.log" 2>&1 &
+  pids+=($!)
+  until [ "$(ask replicaof no one 2>/dev/null)" = OK ]; do sleep 0.1; done
+  ask config rewrite >/dev/null
+  fill
+  stop
+  test -s dump.rdb.role
 fi
 cd "$folder"
 # With its origin, a member would notice that the tests have copied its directory. They start it as an upgrade in place does.

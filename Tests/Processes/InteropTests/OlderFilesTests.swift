@@ -58,11 +58,9 @@ import Testing
     #expect(try await again.ask("DEBUG", "DIGEST").text == expected)
   }
 
-  @Test(arguments: versions, ["rdb", "aof"])
-  func `a server with default settings reads the data whole, and logs from there`(
-    version: String, kind: String
-  ) async throws {
-    let directory = try TemporaryDirectory(dataFiles: "\(version)/\(kind)")
+  @Test(arguments: versions.flatMap { ["\($0)/rdb", "\($0)/aof"] } + ["c7d93488/both"])
+  func `a server with default settings reads the data whole, and logs from there`(files: String) async throws {
+    let directory = try TemporaryDirectory(dataFiles: files)
     try directory.write(Array("enable-debug-command local\n".utf8), to: "server.conf")
     let server = try await start(directory)
     #expect(try await server.ask("DEBUG", "DIGEST").text == digest(directory))
@@ -71,6 +69,14 @@ import Testing
     let expected = try await server.ask("DEBUG", "DIGEST").text
     try await ServerProcess.kill([server])
     #expect(try await server.restarted().ask("DEBUG", "DIGEST").text == expected)
+  }
+
+  @Test func `a promoted replica keeps its role`() async throws {
+    let directory = try TemporaryDirectory(dataFiles: "c7d93488/promoted")
+    let lines = ["dir \(directory.path)", "replicaof 127.0.0.1 7000"]
+    let server = try await ServerProcess.start(.tern, configuration: lines, in: directory)
+    #expect(try await server.info()["role"] == "master")
+    #expect(try await server.ask("DEBUG", "DIGEST").text == digest(directory))
   }
 
   @Test(arguments: versions) func `a member of a quorum keeps its promise and its data`(version: String) async throws {
