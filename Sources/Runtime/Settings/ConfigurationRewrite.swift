@@ -40,7 +40,9 @@ package struct ConfigurationRewrite: Sendable {
       var lines =
         isSentinel && directive.name == "save" || !isSaved(directive, of: configuration)
         ? [] : directive.lines(configuration)
-      if configuration.isWrittenWhole { for i in lines.indices { lines[i].isForced = true } }
+      // Redis and earlier releases, which may read the file later, would not sync each write.
+      let hasOtherDefault: Bool = directive.name == "appendfsync" && configuration.appendonly
+      if configuration.isWrittenWhole || hasOtherDefault { for i in lines.indices { lines[i].isForced = true } }
       rewrite.replace(directive.name, with: lines)
     }
     // The users of a sentinel stay as they are in the file.

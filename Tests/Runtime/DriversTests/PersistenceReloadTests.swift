@@ -27,7 +27,10 @@ import Testing
   @Test(arguments: [true, false]) func `the data are restored unchanged, and the log continues`(appendonly: Bool) throws
   {
     let disk = try memoryDisk()
-    let node = PersistenceNode(disk) { $0.appendonly = appendonly }
+    let node = PersistenceNode(disk) {
+      $0.appendonly = appendonly
+      $0.appendfsync = .everysec
+    }
     try node.start()
     let client = try node.connect(database: 1)
     for i in 0..<2000 { client.send("SET", "key:\(i)", String(i)) }

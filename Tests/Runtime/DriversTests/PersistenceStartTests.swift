@@ -141,6 +141,7 @@ import Testing
       (Self.on, "appendonlydir/appendonly.aof"), (saving, "dump.rdb"),
     ]
     for (edit, file) in cases {
+      let disk = try memoryDisk()
       let first = PersistenceNode(disk, edit)
       try first.start()
       let second = PersistenceNode(disk, edit)

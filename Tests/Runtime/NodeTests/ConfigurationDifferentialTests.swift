@@ -17,6 +17,7 @@ import Testing
     }
     var configuration = Configuration()
     configuration.dir.path = directory.path
+    configuration.appendfsync = .everysec
     var ours = configuration.texts("*")
     for name in hidden {
       #expect(ours[name] == nil)
@@ -38,7 +39,7 @@ import Testing
 
   @Test func `CONFIG SET takes and refuses the same values with the same words`() throws {
     let directory = try TemporaryDirectory()
-    let reachable = RedisServer.reachable(in: directory)
+    let reachable = RedisServer.reachable(in: directory) + RedisPersistence.options
     let server = try RedisServer(arguments: reachable + ["--enable-protected-configs", "yes"], in: directory)
     var environment = ConfigurationEnvironment.onDisk(directory.path)
     environment.product = "Tern"
@@ -155,8 +156,8 @@ import Testing
     let directory = try TemporaryDirectory()
     let server = try RedisServer(arguments: RedisServer.reachable(in: directory), in: directory)
     let environment = ConfigurationEnvironment.onDisk(directory.path)
-    var ours = try LaunchArguments(["redis-server"] + RedisServer.reachable(in: directory), environment: environment)
-      .configuration
+    let options = RedisServer.reachable(in: directory) + RedisPersistence.options
+    var ours = try LaunchArguments(["redis-server"] + options, environment: environment).configuration
     let commands = [
       "MaxMemory 1mb maxmemory 2", "FOO 1", "maxmemory 1 foo 2 bar 3", "timeout 1 timeout 2", "daemonize yes foo 1",
       "foo 1 daemonize yes",
@@ -180,7 +181,8 @@ import Testing
     let directory = try TemporaryDirectory()
     let server = try RedisServer(arguments: RedisServer.reachable(in: directory), in: directory)
     let ours = try LaunchArguments(
-      ["redis-server"] + RedisServer.reachable(in: directory), environment: .onDisk(directory.path)
+      ["redis-server"] + RedisServer.reachable(in: directory) + RedisPersistence.options,
+      environment: .onDisk(directory.path)
     ).configuration
     for patterns in [
       ["MaxMemory"], ["maxmemory", "MAXMEMORY"], ["MAXMEMORY*", "maxmemory"], ["MAXMEMORY", "maxmem*y"],

@@ -65,7 +65,7 @@ import Testing
       let directory = try TemporaryDirectory()
       let environment = ConfigurationEnvironment.onDisk(directory.path)
       let path = directory.path + "/c.conf"
-      let old = "port 0\nunixsocket \"\(directory.path)/s\"\n" + sample.file
+      let old = "port 0\nunixsocket \"\(directory.path)/s\"\n" + RedisPersistence.lines + sample.file
       try Data(old.utf8).write(to: URL(fileURLWithPath: path))
       var server: RedisServer? = try RedisServer(arguments: ["c.conf"], in: directory)
       var ours = try LaunchArguments(["redis-server", "c.conf"], environment: environment).configuration

@@ -189,11 +189,11 @@ import Testing
     for start in Self.goodStarts {
       let directory = try TemporaryDirectory()
       var arguments = start.arguments
-      let reachable = RedisServer.reachable(in: directory)
+      let reachable = RedisServer.reachable(in: directory) + RedisPersistence.options
       try FileManager.default.createDirectory(atPath: directory.path + "/sub", withIntermediateDirectories: false)
       try Data("save 3 3\ntimeout 6\n".utf8).write(to: URL(fileURLWithPath: directory.path + "/inc.conf"))
       if let file = start.file {
-        let text = "port 0\nunixsocket \(directory.path)/s\n" + file
+        let text = "port 0\nunixsocket \(directory.path)/s\n" + RedisPersistence.lines + file
         try Data(text.utf8).write(to: URL(fileURLWithPath: directory.path + "/c.conf"))
         arguments.insert("c.conf", at: 0)
       } else {

@@ -103,7 +103,10 @@ struct LogNameTests {
   }
 
   @Test func `writers wait for a slow disk, and continue when it has caught up`() {
-    let host = FailoverTests.Host { $0.appendonly = true }
+    let host = FailoverTests.Host {
+      $0.appendonly = true
+      $0.appendfsync = .everysec
+    }
     host.core.aofStarted(currentBytes: 0, baseBytes: 0, now: host.now)
     host.core.aof.lagBytesMax = 1000
     let client = host.connect()

@@ -78,6 +78,7 @@ final class QuorumCluster {
         tern-member \(Self.name(i))
         repl-diskless-sync-delay 0
         save ""
+        tern-forward no
         \(lines)
         """
       let configuration = try Configuration.parse(text.utf8, environment: ConfigurationEnvironment())

@@ -1,5 +1,5 @@
 internal import TernFormats
-package import TernNode
+internal import TernNode
 internal import TernQuorum
 
 /// The sentinel in the node's process, if `tern-cluster` is set.

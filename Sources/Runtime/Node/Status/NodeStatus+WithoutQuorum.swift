@@ -1,3 +1,4 @@
+internal import TernBackup
 internal import TernEngine
 internal import TernReplication
 
