@@ -84,7 +84,9 @@ enum DirectiveDocument {
     "tern-repl-disk-backlog-size": ("Bytes of superseded log files kept so that replicas can resume", "Replication"),
     "tern-repl-full-syncs-max": ("Full syncs at a time; other replicas wait", "Replication"),
     "tern-replace-after": ("Milliseconds until a stand-by replaces an absent voter", "Clusters"),
-    "tern-restore": ("Backup, RDB file or directory from which an empty node starts, instead of its own backup", "Backups"),
+    "tern-restore": (
+      "Backup, RDB file or directory from which an empty node starts, instead of its own backup", "Backups"
+    ),
     "tern-restore-read-only": ("Serves the restored data read-only, and writes no files", "Backups"),
     "tern-restore-timeline": ("The timeline to restore, if the backup has several", "Settings"),
     "tern-restore-to": ("The time to restore, instead of the latest", "Backups"),

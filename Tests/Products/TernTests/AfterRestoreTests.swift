@@ -92,7 +92,8 @@ import Testing
 
   @Test func `TERN_RESTORE_TO restores an earlier state`() async throws {
     let folder = try TemporaryDirectory()
-    let first = try started(Node.Configuration(environment: ["TERN_BACKUP": folder.path]))
+    var variables = ["TERN_BACKUP": folder.path, "TERN_PERSISTENCE": "none"]
+    let first = try started(Node.Configuration(environment: variables))
     try await waitUntil("the backup") { try info(first).contains("tern_backup_status:ok") }
     try first.set("key", "good")
     let written = Date()
@@ -102,7 +103,8 @@ import Testing
     try first.set("key", "mistake")
     first.stop()
     let time = moment.formatted(Date.ISO8601FormatStyle(includingFractionalSeconds: true))
-    let second = try started(Node.Configuration(environment: ["TERN_RESTORE": folder.path, "TERN_RESTORE_TO": time]))
+    variables["TERN_RESTORE_TO"] = time
+    let second = try started(Node.Configuration(environment: variables))
     defer { second.stop() }
     #expect(try second.get("key", as: String.self) == "good")
   }

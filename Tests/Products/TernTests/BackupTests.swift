@@ -113,7 +113,7 @@ import Testing
     try owner.set("key", "owner")
     owner.stop()
     let before: [String: Int] = try await store.list()
-    let stranger: Node = try started { $0.backup = .init(to: .store(store)) }
+    let stranger: Node = try started { $0.backup = .init(to: .store(store), restoresWhenEmpty: false) }
     try await waitUntil("a refusal") { try info(stranger).contains("the backup of another node or cluster") }
     stranger.stop()
     #expect(try await store.list() == before)
@@ -135,7 +135,8 @@ import Testing
     #expect(try info(staging).contains("tern-backup-replaces \(timeline)"))
     staging.stop()
     let successor: Node = try started {
-      ($0.backup, $0.text) = (.init(to: .store(store)), "tern-backup-replaces \(timeline)")
+      $0.backup = .init(to: .store(store), restoresWhenEmpty: false)
+      $0.text = "tern-backup-replaces \(timeline)"
     }
     try await waitUntil("the takeover") { try info(successor).contains("tern_backup_status:ok") }
     successor.stop()

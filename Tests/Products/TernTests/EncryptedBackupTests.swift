@@ -17,7 +17,8 @@ import Testing
   }
 
   private func node(_ remote: String, in directory: TemporaryDirectory? = nil) throws -> Node {
-    var variables = ["TERN_BACKUP": "rclone:" + remote, "TERN_RESTORE": "rclone:" + remote, "TERN_PORT": "0"]
+    var variables = ["TERN_BACKUP": "rclone:" + remote, "TERN_PORT": "0"]
+    variables["TERN_PERSISTENCE"] = directory == nil ? "none" : nil
     variables["TERN_DIRECTORY"] = directory?.path
     return try started(try Node.Configuration(environment: variables))
   }
@@ -53,6 +54,7 @@ import Testing
     let port = try #require(primary.port)
     let variables = [
       "TERN_BACKUP": "rclone:" + remote(Self.otherKey, rest), "TERN_REPLICA_OF": "127.0.0.1:\(port)", "TERN_PORT": "0",
+      "TERN_PERSISTENCE": "none",
     ]
     let replica = try started(try Node.Configuration(environment: variables))
     defer { replica.stop() }

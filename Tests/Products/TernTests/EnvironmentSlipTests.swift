@@ -149,14 +149,17 @@ import Testing
     let node = try started(configuration)
     defer { node.stop() }
     let values = node.host.withCore { core in
-      ["appendonly", "appendfsync", "save"].map { String(decoding: core.configuration.value(of: $0) ?? [], as: UTF8.self) }
+      ["appendonly", "appendfsync", "save"].map {
+        String(decoding: core.configuration.value(of: $0) ?? [], as: UTF8.self)
+      }
     }
     #expect(values.joined(separator: " ") == expected)
   }
 
   #if Configuration
     @Test func `a reader's common slips are named, and its flags are read`() throws {
-      let reader: ConfigReader = ConfigReader(provider: InMemoryProvider(values: ["join": "peers", "persistence": "none"]))
+      let reader: ConfigReader = ConfigReader(
+        provider: InMemoryProvider(values: ["join": "peers", "persistence": "none"]))
       #expect(try warnings(.init(reader: reader)).map { $0.contains("cluster.join") } == [true])
       let typed: ConfigReader = ConfigReader(
         provider: InMemoryProvider(values: ["cluster.join": "peers", "cluster.forward": false]))

@@ -33,9 +33,9 @@ import Testing
     var configuration = Node.Configuration()
     #expect(configuration.persistence == .none)
     configuration.directory = "data"
-    #expect(configuration.persistence == .appendOnly(.everySecond))
+    #expect(configuration.persistence == .appendOnly(.always))
     configuration.file = "redis.conf"
-    #expect(configuration.persistence == .none)
+    #expect(configuration.persistence == .appendOnly(.always))
     configuration.persistence = .snapshots
     configuration.file = nil
     #expect(configuration.persistence == .snapshots)

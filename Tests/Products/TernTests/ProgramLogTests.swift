@@ -54,18 +54,16 @@ import VirtualClock
     try await onThread { node.stop() }
   }
 
-  @Test func `without a logger, only alarms go to standard error`() async throws {
+  @Test func `without a logger, a node logs to swift-log's default`() async throws {
     let result = await #expect(processExitsWith: .success, observing: [\.standardErrorContent]) {
       let node = try Node()
       try node.start()
-      for line in ["ALARM: the disk burns", "the disk is warm"] {
-        _ = try node.command("EVAL", "redis.log(redis.LOG_WARNING, ARGV[1])", "0", line)
-      }
+      _ = try node.command("EVAL", "redis.log(redis.LOG_WARNING, 'the disk is warm')", "0")
       node.stop()
     }
     let output = String(decoding: try #require(result).standardErrorContent, as: UTF8.self)
-    #expect(output.contains("Tern: warning: ALARM: the disk burns\n"))
-    #expect(!output.contains("the disk is warm"))
+    #expect(output.contains("Started without a port"))
+    #expect(output.contains("the disk is warm"))
   }
 
   @Test func `only a lasting problem is a warning, and its end is reported`() {

@@ -142,6 +142,7 @@ import Testing
   private func member(_ name: String, _ folder: TemporaryFolder) throws -> Node {
     let text = """
       tern-durability quorum
+      tern-forward no
       tern-members a:1 b:2
       tern-member \(name)
       tern-quorum-timeout 500
