@@ -265,31 +265,10 @@ extension GeoCommands {
     }
     let existed = database.peek(key) != nil
     database.replaceSortedSet(key, builder.finish(), event: event) {
-      recordWhole(key, in: database, replacing: existed, event: event)
+      // A search could have another result elsewhere, as the sines of machines differ.
+      database.recordWholeSortedSet(key, replacing: existed, event: event)
     }
     if found.count > 1 { call.engine.dirty &+= Int64(found.count - 1) }
     call.reply.integer(found.count)
-  }
-
-  /// Logs the new sorted set with ZADD commands. Searches could have other results elsewhere, as the sines of machines
-  /// differ.
-  private static func recordWhole(_ key: KeyView, in database: Database, replacing: Bool, event: StaticString) {
-    let (effects, index): (Effects, Int) = (database.effects, database.index)
-    if replacing {
-      effects.begin(index, 2, "DEL", event: "")
-      effects.argument(key)
-    }
-    guard let entry = database.peek(key) else { return }
-    let set = SortedSetView(entry)
-    let partMax = 1024
-    for start in stride(from: 0, to: set.count, by: partMax) {
-      let end = min(start + partMax, set.count)
-      effects.begin(index, 2 + (end - start) * 2, "ZADD", event: start == 0 ? event : "")
-      effects.argument(key)
-      set.forEach(start..<end) { member, score in
-        DoubleText.with(score) { effects.argument($0) }
-        effects.argument(member)
-      }
-    }
   }
 }

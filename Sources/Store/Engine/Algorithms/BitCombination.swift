@@ -23,6 +23,9 @@ package enum BitCombination: Sendable, CaseIterable {
     }
   }
 
+  /// False for those that Redis has added in 8.2. The log has their results instead.
+  var isKnownToAllReplicas: Bool { self == .and || self == .or || self == .xor || self == .not }
+
   /// Whether the first string is set against the others.
   var comparesFirst: Bool { self == .difference || self == .reverseDifference || self == .andOr }
 

@@ -194,12 +194,15 @@ extension Database {
       result = table.editableString(destination, at: place, count: length, access: accessClock)
     }
     combination.apply(to: entries, into: result)
+    if effects.isRecording, !combination.isKnownToAllReplicas {
+      effects.append(index, "SET", destination, UnsafeRawBufferPointer(result))
+    }
     if isSource || length <= Self.bitsJoinedApartMax {
       table.setByteString(
         destination, at: position, UnsafeRawBufferPointer(result), isRaw: true, expiry: nil, access: accessClock)
       result.deallocate()
     }
-    if effects.isRecording {
+    if effects.isRecording, combination.isKnownToAllReplicas {
       effects.begin(index, 3 + count, "BITOP")
       effects.argument(combination.name)
       effects.argument(destination)

@@ -129,6 +129,14 @@ extension Database {
     for i in 0..<count { effects.argument(field(i)) }
   }
 
+  /// Logs the expiry times of the fields, after the hash was logged without them. Does nothing for other values.
+  package func recordFieldExpiries(of entry: Entry, at key: KeyView) {
+    guard entry.type == .hash, entry.nextFieldExpiry != nil else { return }
+    entry.forEachField { field, _, expiry in
+      if let expiry { recordExpiry(key, expiry, 1, event: "") { _ in field } }
+    }
+  }
+
   /// Sets the expiry of `count` fields to `time` (ms since 1970), if they meet the condition. `body` gets the result
   /// for each field. If that time has passed, the fields are removed.
   package func setFieldExpiry(

@@ -213,6 +213,26 @@ extension Database {
     return true
   }
 
+  /// Logs a new sorted set with ZADD commands, for a command that replicas cannot repeat.
+  package func recordWholeSortedSet(_ key: KeyView, replacing: Bool, event: StaticString) {
+    if replacing {
+      effects.begin(index, 2, "DEL", event: "")
+      effects.argument(key)
+    }
+    guard let entry = peek(key) else { return }
+    let set = SortedSetView(entry)
+    let partMax = 1024
+    for start in stride(from: 0, to: set.count, by: partMax) {
+      let end = min(start + partMax, set.count)
+      effects.begin(index, 2 + (end - start) * 2, "ZADD", event: start == 0 ? event : "")
+      effects.argument(key)
+      set.forEach(start..<end) { member, score in
+        DoubleText.with(score) { effects.argument($0) }
+        effects.argument(member)
+      }
+    }
+  }
+
   package var sortedSetBuilder: SortedSetBuilder {
     SortedSetBuilder(heap: table.heap, hash: table.state.pointee.hash, limits: hot.pointee.limits)
   }

@@ -36,6 +36,8 @@ struct EventMark: Sendable {
     EventMark(name: "ZADD", spelling: "zAdd", event: "geosearchstore", kind: .sortedSet),
     EventMark(name: "ZADD", spelling: "zaDd", event: "georadiusstore", kind: .sortedSet),
     EventMark(name: "ZADD", spelling: "zadD", event: "", kind: .sortedSet),
+    EventMark(name: "ZADD", spelling: "ZAdd", event: "zunionstore", kind: .sortedSet),
+    EventMark(name: "ZADD", spelling: "ZaDd", event: "zinterstore", kind: .sortedSet),
     EventMark(name: "ZREMRANGEBYRANK", spelling: "Zremrangebyrank", event: "zremrangebyscore", kind: .sortedSet),
     EventMark(name: "ZREMRANGEBYRANK", spelling: "zRemrangebyrank", event: "zremrangebylex", kind: .sortedSet),
     EventMark(name: "XGROUP", spelling: "Xgroup", event: "", kind: .stream),

@@ -31,12 +31,16 @@ extension ScriptingCommands {
   }
 
   /// Libraries are data, so a change is logged and replicated as it was received.
-  private static func noteChange(_ call: Call) {
+  ///
+  /// - Parameter payload: replaces the payload of FUNCTION RESTORE
+  private static func noteChange(_ call: Call, payload: [UInt8]? = nil) {
     call.engine.dirty += 1
     let effects = call.engine.effects
     guard effects.isRecording else { return }
     effects.begin(call.session.databaseIndex, call.count, "FUNCTION")
-    for i in 1..<call.count { effects.argument(call[i].buffer) }
+    for i in 1..<call.count {
+      if i == 2, let payload { effects.argument(payload) } else { effects.argument(call[i].buffer) }
+    }
   }
 
   static func functionDelete(_ call: Call) throws(CommandError) {
@@ -85,7 +89,8 @@ extension ScriptingCommands {
     }
     let sources = try libraries(call)
     try call.engine.scripting.open(call.engine).restore(sources, policy)
-    noteChange(call)
+    // A replica refuses the payload of a later version, so the log gets the oldest format.
+    noteChange(call, payload: (call.engine.delegate as? any LibraryCoder)?.dump(libraries: sources))
     call.reply.ok()
   }
 

@@ -7,6 +7,7 @@ extension SortedSetCommands {
   private struct Request {
     var sources: [Database.ScoredSource]
     var aggregate = Database.ScoreAggregate.sum
+    var namesCount: Bool = false
     var withScores = false
     var limit = 0
   }
@@ -38,6 +39,7 @@ extension SortedSetCommands {
         guard counts || call.is(i + 1, "SUM") || call.is(i + 1, "MIN") || call.is(i + 1, "MAX") else { throw .syntax }
         request.aggregate = call.is(i + 1, "MIN") ? .min : call.is(i + 1, "MAX") ? .max : .sum
         for k in 0..<count { request.sources[k].ignoresScores = counts }
+        if counts { request.namesCount = true }
         i += 2
       } else if purpose == .reply, call.is(i, "WITHSCORES") {
         request.withScores = true
@@ -75,8 +77,15 @@ extension SortedSetCommands {
     let database = call.database
     var result = result(database, request, operation)
     let count = result.count
+    // Replicas before Redis 8.8 refuse AGGREGATE COUNT, even if a later AGGREGATE overrides it.
+    let logsResult: Bool = request.namesCount
+    let isReplacing: Bool = logsResult && database.existsForWrite(call.key(1))
     database.replaceSortedSet(call.key(1), result.finish(), event: event) {
-      call.engine.effects.verbatim(call, database: database.index)
+      if logsResult {
+        database.recordWholeSortedSet(call.key(1), replacing: isReplacing, event: event)
+      } else {
+        call.engine.effects.verbatim(call, database: database.index)
+      }
     }
     call.reply.integer(count)
   }
