@@ -279,7 +279,10 @@ package final class NodeCore {
   }
 
   func logGrew() {
-    if quorum != nil { captureSnapshot() }
+    if quorum != nil {
+      captureSnapshot()
+      releaseToReplicas()
+    }
     perform(downstream.logAdvanced(to: engine.log.endOffset))
     if program.feeds.isUsed { program.feeds.wakeAll() }
     if !program.positions.wakes.isEmpty { program.positions.wakeAll() }

@@ -1,5 +1,6 @@
 package import TernEngine
 internal import TernFormats
+internal import TernReplication
 
 /// An order from the node to its driver. The driver takes the list with `NodeCore.takeEffects` after every call, and
 /// carries it out in this order, without the lock.
@@ -138,8 +139,14 @@ package struct RDBJob: Sendable {
   var ancestry: String?
   /// The users that the cluster shares. Only files and members get them.
   var users: UserTable?
+  /// The histories that the log has continued. Members have their `ancestry` instead.
+  var formerHistories: [FormerHistory] = []
+  /// The header names the format for expiring hash fields even if the data have none, to test a replica.
+  var declaresFieldExpiries: Bool = false
   /// Keys of database 0 that are left out.
   package var omittedKeys: [[UInt8]] = []
   /// Set when the file is no longer needed. Its writer then stops with an error.
   package let isCancelled = Flag()
+
+  var hasFormatOfFieldExpiries: Bool { snapshot.holdsFieldExpiries || declaresFieldExpiries }
 }

@@ -90,7 +90,7 @@ enum DirectiveDocument {
     "tern-restore-read-only": ("Serves the restored data read-only, and writes no files", "Backups"),
     "tern-restore-timeline": ("The timeline to restore, if the backup has several", "Settings"),
     "tern-restore-to": ("The time to restore, instead of the latest", "Backups"),
-    "tern-safe-start": ("Keeps a primary that restarts empty from emptying its replicas", "Replication"),
+    "tern-safe-start": ("Keeps a primary that has lost writes from erasing them on its replicas", "Replication"),
     "tern-script-memory-limit": ("Bytes for all scripts and their values", "Limits"),
     "tern-script-time-limit": (
       "Milliseconds until a script is stopped and undone; 0: no limit, or 10 s with several members", "Scripts"

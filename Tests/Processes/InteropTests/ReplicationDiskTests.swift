@@ -81,9 +81,6 @@ import Testing
     try await replica.follow(primary.port)
     try await Self.write(primary, 300)
     #expect(try await primary.ask("WAIT", "1", "10000") == .integer(1))
-    // WAIT's own message to the replica is not a write, and may not be on disk yet; everything before an acknowledged
-    // write is.
-    try await Self.write(primary, 1)
     let before = try await primary.info()
     try await primary.kill()
     let again = try await primary.restarted()

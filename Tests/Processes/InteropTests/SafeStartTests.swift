@@ -3,7 +3,7 @@ import TernEngine
 import TestSupport
 import Testing
 
-/// A primary that restarts without its data while a replica still has it.
+/// A primary that restarts without some or all of its data while a replica still has them.
 @Suite(.long, .serialized, .timeLimit(.minutes(15))) struct SafeStartTests {
   struct Case: Sendable, CustomTestStringConvertible {
     var replica: ServerProgram
@@ -97,7 +97,7 @@ import Testing
   }
 
   @Test
-  func `a cache that keeps no files serves again at once, and its redis replica follows when no sentinel has come`()
+  func `a cache that keeps no files serves again at once, and its redis replica follows when an operator says so`()
     async throws
   {
     let first = try await ServerProcess.start(.tern, configuration: ["save ''"])
@@ -112,6 +112,11 @@ import Testing
     try await first.kill()
     let primary = try await first.restarted()
     try await write(primary, 7...7)
+    try await primary.wait("a replica that is refused", within: .seconds(60)) {
+      primary.log.contains("is kept waiting") ? nil : primary.log
+    }
+    #expect(try await replica.ask("DBSIZE") == .integer(5))
+    #expect(try await primary.ask("CONFIG", "SET", "tern-safe-start", "no").text == "OK")
     var answers: Set<String> = []
     try await replica.wait("the new data", within: .seconds(60)) {
       answers.insert(try await primary.ask("GET", "key:7").text ?? "")
@@ -197,7 +202,7 @@ import Testing
   }
 
   @Test
-  func `one that comes back with older data is not empty: it serves them, and its replica follows, as with Redis`()
+  func `one that comes back with older data serves them, and rolls a redis replica back only when told to`()
     async throws
   {
     let first = try await ServerProcess.start(.tern, configuration: ["save ''"])
@@ -214,6 +219,12 @@ import Testing
     try await first.kill()
     let primary = try await first.restarted()
     #expect(try await primary.ask("GET", "key:5").text == "5")
+    try await primary.wait("a replica that is refused", within: .seconds(60)) {
+      let info = try await primary.info()
+      return info["tern_refusal"].hasPrefix("this primary started with older data") ? nil : info.text
+    }
+    #expect(try await replica.ask("DBSIZE") == .integer(9))
+    #expect(try await primary.ask("CONFIG", "SET", "tern-safe-start", "no").text == "OK")
     try await replica.wait("what the primary has", within: .seconds(60)) {
       let info = try await replica.info()
       let size = try await replica.ask("DBSIZE")

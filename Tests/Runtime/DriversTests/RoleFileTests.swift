@@ -68,9 +68,10 @@ import Testing
     #expect(try run() == nil)
   }
 
-  @Test(arguments: [false, true]) func `only an embedded node keeps a plain REPLICAOF`(isServer: Bool) throws {
+  @Test(arguments: [false, true]) func `a plain REPLICAOF is kept, and so is the way back`(isServer: Bool) throws {
     try run(isServer: isServer) { try $0.expectOK("REPLICAOF", "127.0.0.1", "\(first.port)") }
-    #expect(try run(isServer: isServer) == (isServer ? nil : first.port))
+    #expect(try run(isServer: isServer) { try $0.expectOK("REPLICAOF", "NO", "ONE") } == first.port)
+    #expect(try run(isServer: isServer) == nil)
   }
 
   @Test(arguments: [false, true])

@@ -76,8 +76,6 @@ import Testing
     var hasLostFiles: Bool
     /// Clients, and the PINGs of sentinels.
     var serves: (clients: Bool, sentinels: Bool)
-    /// Whether the replica gets this primary's data when no sentinel has come for some seconds.
-    var endsByItself: Bool
     var testDescription: String {
       """
       \(hasKeys ? "keys" : "no keys"), \(isWatched ? "a sentinel" : "no sentinel"), files \
@@ -87,14 +85,14 @@ import Testing
   }
 
   @Test(arguments: [
-    Row(hasKeys: false, isWatched: true, hasLostFiles: false, serves: (false, false), endsByItself: false),
-    Row(hasKeys: false, isWatched: true, hasLostFiles: true, serves: (false, false), endsByItself: false),
-    Row(hasKeys: false, isWatched: false, hasLostFiles: true, serves: (false, false), endsByItself: false),
-    Row(hasKeys: false, isWatched: false, hasLostFiles: false, serves: (true, true), endsByItself: true),
-    Row(hasKeys: true, isWatched: true, hasLostFiles: false, serves: (true, false), endsByItself: false),
-    Row(hasKeys: true, isWatched: true, hasLostFiles: true, serves: (true, false), endsByItself: false),
-    Row(hasKeys: true, isWatched: false, hasLostFiles: true, serves: (true, true), endsByItself: false),
-    Row(hasKeys: true, isWatched: false, hasLostFiles: false, serves: (true, true), endsByItself: true),
+    Row(hasKeys: false, isWatched: true, hasLostFiles: false, serves: (false, false)),
+    Row(hasKeys: false, isWatched: true, hasLostFiles: true, serves: (false, false)),
+    Row(hasKeys: false, isWatched: false, hasLostFiles: true, serves: (false, false)),
+    Row(hasKeys: false, isWatched: false, hasLostFiles: false, serves: (true, true)),
+    Row(hasKeys: true, isWatched: true, hasLostFiles: false, serves: (false, false)),
+    Row(hasKeys: true, isWatched: true, hasLostFiles: true, serves: (false, false)),
+    Row(hasKeys: true, isWatched: false, hasLostFiles: true, serves: (true, true)),
+    Row(hasKeys: true, isWatched: false, hasLostFiles: false, serves: (true, true)),
   ])
   func `a replica that has the lost data waits, and clients are refused only if the data can be recovered`(row: Row)
     throws
@@ -113,7 +111,7 @@ import Testing
 
     var answer = ""
     host.pass(seconds: 90) { answer = host.ask("PSYNC", Self.lost, "501") }
-    #expect(answer.hasPrefix("-NOMASTERLINK") != row.endsByItself, "\(answer)")
+    #expect(answer.hasPrefix("-NOMASTERLINK"), "\(answer)")
     #expect(host.ask("PING").hasPrefix("+PONG") == row.serves.clients)
 
     // The reason disappears when no replica asks any more.
@@ -121,7 +119,19 @@ import Testing
     #expect(host.ask("PING") == "+PONG\r\n" && host.ask(sentinel, "PING") == "+PONG\r\n")
     #expect(!host.ask("INFO", "replication").contains("tern_refusal"))
     // A replica that was away for a while is not emptied when it returns.
-    #expect(host.ask("PSYNC", Self.lost, "501").hasPrefix("-NOMASTERLINK") != row.endsByItself)
+    #expect(host.ask("PSYNC", Self.lost, "501").hasPrefix("-NOMASTERLINK"))
+  }
+
+  @Test func `a primary with keys serves again if the sentinels cannot promote the replica`() throws {
+    let host = Host()
+    #expect(host.ask("SET", "early", "1") == "+OK\r\n")
+    _ = host.ask(try host.connect(), "SUBSCRIBE", "__sentinel__:hello")
+    var answer: String = ""
+    host.pass(seconds: 170) { answer = host.ask("PSYNC", Self.lost, "501") }
+    #expect(host.ask("GET", "early").hasPrefix("-EMPTYSTART "))
+    host.pass(seconds: 20) { answer = host.ask("PSYNC", Self.lost, "501") }
+    #expect(host.ask("GET", "early") == "$1\r\n1\r\n")
+    #expect(answer.hasPrefix("-NOMASTERLINK"))
   }
 
   @Test(arguments: 501...514)
@@ -231,7 +241,7 @@ import Testing
     #expect(host.ask("PING").hasPrefix("-EMPTYSTART "))
     host.pass(seconds: 5) { _ = host.ask("PSYNC", Self.lost, "501") }
     #expect(host.ask("PING") == "+PONG\r\n")
-    #expect(!host.ask("PSYNC", Self.lost, "501").hasPrefix("-"))
+    #expect(host.ask("PSYNC", Self.lost, "501").hasPrefix("-NOMASTERLINK"))
   }
 
   @Test func `a replica that gets data gets a past with them`() throws {

@@ -62,6 +62,10 @@ package struct SnapshotFilter: Hashable, Sendable {
   /// The RDB goes out in an LZ4 envelope (`capa lz4`).
   package var isCompressed = false
   package var fieldExpiries = FieldExpiryForm.redis
+  /// The RDB has the format for expiring hash fields even if no field expires, so that an older Redis refuses it.
+  package var declaresFieldExpiries: Bool = false
+  /// Members get their RDB before its writes are committed, so they share none with other replicas.
+  package var isForMembers: Bool = false
   package init() {}
   package static let everything = SnapshotFilter()
 }

@@ -5,6 +5,9 @@ import TernWire
 // Valkey sends its version; Redis 8 and Tern send a capability. Redis 7.0, 7.2 and 7.4 have identical handshakes, but
 // only 7.4 can read such hashes. So the RDB declares the format of 7.4 in its first bytes. An older Redis stops reading
 // there, closes the connection and asks again. Then it gets the hashes without the times.
+//
+// The stream has the same problem, which `FieldExpiryFilter` describes. A replica that has not shown its age is
+// disconnected before the first transaction that an old one would discard, and is tested with a full sync.
 extension DownstreamMachine {
   /// The capability of a Tern replica that reads them as Redis does. Redis ignores unknown capabilities.
   static let fieldExpiryCapability = "hash-field-expiry"
@@ -32,6 +35,42 @@ extension DownstreamMachine {
     return .omitted
   }
 
+  /// A bound for the sets of names, which peers choose.
+  private static let namesMax: Int = 1000
+
+  func needsFieldExpiryTest(_ replica: Replica, now: Int64) -> Bool {
+    replicasToTest.contains(replica.name) && makeFieldExpiryFilter(for: replica, now: now)?.replacesCommands == false
+  }
+
+  func makeFieldExpiryFilter(for replica: Replica, now: Int64) -> FieldExpiryFilter? {
+    guard replica.listeningPort != 0, !replica.candidate.rdbOnly else { return nil }
+    if fieldExpiries(for: replica, now: now) == .omitted { return FieldExpiryFilter(replacesCommands: true) }
+    let hasCommands: Bool = replica.candidate.fieldExpiries != nil || provenReplicas.contains(replica.name)
+    return hasCommands ? nil : FieldExpiryFilter(replacesCommands: false)
+  }
+
+  /// Adapts the next bytes of the replica's stream. Returns no actions unless the replica must be disconnected, and
+  /// then the bytes must not be sent.
+  package mutating func filterFieldExpiries(in bytes: inout [UInt8], for id: Int, now: Int64) -> [DownstreamAction] {
+    guard let index: Int = index(of: id), replicas[index].fieldExpiryFilter?.pass(&bytes) == false else { return [] }
+    let name: String = replicas[index].name
+    if replicasToTest.count >= Self.namesMax { replicasToTest = [] }
+    replicasToTest.insert(name)
+    let text: String = """
+      Replica \(name) is disconnected: a transaction changes the expiry of a hash field, and a Redis older than 7.4 \
+      would discard it. A full sync shows whether this replica is that old.
+      """
+    return [.log(.notice, text)] + drop(id, now: now)
+  }
+
+  /// The replica has acknowledged an RDB in the format for expiring fields.
+  mutating func notePassedTrial(at index: Int) {
+    replicas[index].isOnTrial = false
+    if provenReplicas.count >= Self.namesMax { provenReplicas = [] }
+    provenReplicas.insert(replicas[index].name)
+    replicasToTest.remove(replicas[index].name)
+  }
+
   /// The replica has closed the connection. This shows whether it could not read the RDB.
   mutating func noteFailedLoad(_ replica: Replica, now: Int64) -> [DownstreamAction] {
     guard replica.isOnTrial else { return [] }
@@ -43,6 +82,7 @@ extension DownstreamMachine {
     }
     oldReplicas = oldReplicas.filter { now - $0.value < Self.oldReplicaMilliseconds }
     oldReplicas[replica.name] = now
+    replicasToTest.remove(replica.name)
     return [
       .log(
         .notice,

@@ -37,6 +37,7 @@ extension DownstreamMachine {
         case Self.heartbeatCapability: candidate.takesHeartbeats = true
         case Self.comparisonCapability: candidate.comparesData = true
         case Self.reclaimCapability: candidate.reclaims = true
+        case let name where name.hasPrefix(ReplicaPast.capabilityPrefix): candidate.past = ReplicaPast(capability: name)
         case let name where name.hasPrefix(Self.usersCapability) && configuration.sharesUsers:
           candidate.users.digest = UInt64(name.dropFirst(Self.usersCapability.count))
         case let name where name.hasPrefix(Self.moduleCapability) && candidate.modules.count < 64:
@@ -158,13 +159,15 @@ extension DownstreamMachine {
     }
     actions.append(.log(.notice, "Replica \(replica.name) asks for synchronization"))
     actions += dropEarlierLinks(of: replica, now: now)
+    let needsTest: Bool = needsFieldExpiryTest(replica, now: now)
     if !request.isEmpty {
       guard let offset = Self.integer(request[1]) else {
         actions.append(.log(.warning, "Replica \(replica.name) asks for synchronization but with a wrong offset"))
         return actions + [.send(id, Self.notAnInteger)]
       }
+      let requestedID: [UInt8] = needsTest ? Array("?".utf8) : request[0]
       switch history.partialResyncDecision(
-        requestedID: request[0], requestedOffset: offset, log: log.map(withinBacklog))
+        requestedID: requestedID, requestedOffset: offset, log: log.map(withinBacklog))
       {
       case .continue(let position):
         partialSyncsAccepted += 1
@@ -173,6 +176,7 @@ extension DownstreamMachine {
         replica.sent = position
         replica.phase = .online(streams: true)
         replica.isCompressed = configuration.compressesLinks && candidate.understandsLZ4
+        replica.fieldExpiryFilter = makeFieldExpiryFilter(for: replica, now: now)
         attach(replica)
         backlogIsActive = true
         actions.append(
@@ -207,6 +211,11 @@ extension DownstreamMachine {
     replica.filter.includesUsers = candidate.users.isEntitled
     // `redis-cli --rdb` wants the file as a save would write it.
     replica.filter.fieldExpiries = candidate.rdbOnly ? .redis : fieldExpiries(for: replica, now: now)
+    replica.filter.declaresFieldExpiries = needsTest
+    replica.filter.isForMembers = replica.isMember
+    // Another server may have taken over the name.
+    provenReplicas.remove(replica.name)
+    replica.fieldExpiryFilter = makeFieldExpiryFilter(for: replica, now: now)
     replica.isCompressed =
       configuration.compressesLinks && candidate.understandsLZ4 && !candidate.rdbOnly && !request.isEmpty
     replica.framing =

@@ -28,5 +28,5 @@ extension DownstreamMachine {
   /// How far the log may be given to the replica now.
   package func streamEnd(for id: Int) -> Int64 { index(of: id).map { streamEnd(at: $0) } ?? logEnd }
 
-  func streamEnd(at index: Int) -> Int64 { replicas[index].inserts.first?.offset ?? logEnd }
+  func streamEnd(at index: Int) -> Int64 { replicas[index].inserts.first?.offset ?? releasedEnd(at: index) }
 }

@@ -15,7 +15,7 @@ extension DownstreamMachine {
       let group = groups.first(where: { $0.framing == .length && $0.filter == replica.filter && !$0.isSized }),
       let offset = group.offset
     {
-      return begin(index, group: group, offset: offset, history: history) + [
+      return begin(index, group: group, offset: offset, history: history, now: now) + [
         .log(.notice, "Waiting for end of BGSAVE for SYNC")
       ]
     }
@@ -26,7 +26,7 @@ extension DownstreamMachine {
       }), let offset = group.offset, self.replicas.contains(where: { $0.group == group.number })
     {
       replicas[index].movedAt = now
-      return begin(index, group: group, offset: offset, history: history) + [
+      return begin(index, group: group, offset: offset, history: history, now: now) + [
         .log(.notice, "Replica \(replica.name) joins the transfer that began \(now - group.takenAt) ms ago")
       ]
     }
@@ -101,14 +101,14 @@ extension DownstreamMachine {
       && replicas[index].filter == group.filter
     {
       replicas[index].movedAt = now
-      actions += begin(index, group: group, offset: offset, history: history)
+      actions += begin(index, group: group, offset: offset, history: history, now: now)
       free -= 1
     }
     if group.framing == .endMark { actions.append(.log(.notice, "Background RDB transfer started")) }
     return actions + releaseUnusedGroups(now: now)
   }
 
-  private mutating func begin(_ index: Int, group: Group, offset: Int64, history: ReplicationHistory)
+  private mutating func begin(_ index: Int, group: Group, offset: Int64, history: ReplicationHistory, now: Int64)
     -> [DownstreamAction]
   {
     let id = replicas[index].id
@@ -118,21 +118,34 @@ extension DownstreamMachine {
       group.holdsFieldExpiries && replicas[index].filter.fieldExpiries != .omitted
       && replicas[index].candidate.fieldExpiries == nil
       && !replicas[index].candidate.rdbOnly
+    if replicas[index].isOnTrial { replicas[index].fieldExpiryFilter = nil }
     var actions: [DownstreamAction] = []
     if !replicas[index].isPrePSYNC {
       actions.append(.send(id, Array("+FULLRESYNC \(history.replid) \(offset)\r\n".utf8)))
     }
+    replicas[index].phase = .preparing(group: group.number)
+    return actions + startTransferIfReady(at: index, now: now)
+  }
+
+  /// Sends the RDB once all of its writes are released to this replica, and its length is known if that goes first.
+  mutating func startTransferIfReady(at index: Int, now: Int64) -> [DownstreamAction] {
+    guard case .preparing(let number) = replicas[index].phase, replicas[index].handed <= releasedEnd(at: index),
+      let group: Group = groups.first(where: { $0.number == number })
+    else { return [] }
+    let preamble: [UInt8]
+    var trailer: [UInt8] = []
     switch group.framing {
     case .length:
-      replicas[index].phase = .preparing(group: group.number)
+      guard let byteCount: Int64 = group.byteCount else { return [] }
+      preamble = Array("$\(byteCount)\r\n".utf8)
     case .endMark:
       // Each replica has its own mark, so that nobody can use it to end another replica's transfer.
-      let mark = ReplicationID.random(using: &random).utf8
-      replicas[index].phase = .transferring(group: group.number, framing: .endMark)
-      actions.append(
-        .transfer(id, group: group.number, preamble: Array("$EOF:".utf8) + mark + [13, 10], trailer: mark))
+      trailer = ReplicationID.random(using: &random).utf8
+      preamble = Array("$EOF:".utf8) + trailer + [13, 10]
     }
-    return actions
+    replicas[index].phase = .transferring(group: number, framing: group.framing)
+    replicas[index].movedAt = now
+    return [.transfer(replicas[index].id, group: number, preamble: preamble, trailer: trailer)]
   }
 
   /// The length of a snapshot with framing `.length` is known.
@@ -140,12 +153,10 @@ extension DownstreamMachine {
     guard let position = groups.firstIndex(where: { $0.number == number && $0.offset != nil && !$0.isSized }) else {
       return []
     }
-    groups[position].isSized = true
+    groups[position].byteCount = bytes
     var actions: [DownstreamAction] = [.log(.notice, "Background saving terminated with success")]
     for index in replicas.indices where replicas[index].phase == .preparing(group: number) {
-      replicas[index].phase = .transferring(group: number, framing: .length)
-      replicas[index].movedAt = now
-      actions.append(.transfer(replicas[index].id, group: number, preamble: Array("$\(bytes)\r\n".utf8), trailer: []))
+      actions += startTransferIfReady(at: index, now: now)
     }
     return actions
   }

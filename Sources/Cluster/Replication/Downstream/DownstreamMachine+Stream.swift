@@ -12,7 +12,7 @@ extension DownstreamMachine {
     // By index: this runs once for each batch of commands, and a copy of an element would count references of all that
     // it holds.
     for index in replicas.indices where replicas[index].handed == before && replicas[index].streams {
-      actions.append(.logAvailable(replicas[index].id))
+      if releasedEnd(at: index) > before { actions.append(.logAvailable(replicas[index].id)) }
     }
     return actions
   }
@@ -91,7 +91,7 @@ extension DownstreamMachine {
   mutating func acknowledge(_ id: Int, _ offset: Int64, now: Int64) -> [DownstreamAction] {
     guard let index = index(of: id) else { return [] }
     replicas[index].acknowledgedAt = now
-    replicas[index].isOnTrial = false
+    if replicas[index].isOnTrial { notePassedTrial(at: index) }
     // A replica cannot have applied what it was not sent. Such an offset must not satisfy WAIT or a quorum.
     if offset <= replicas[index].handed { replicas[index].acknowledged = max(replicas[index].acknowledged, offset) }
     checkCursors(at: index)

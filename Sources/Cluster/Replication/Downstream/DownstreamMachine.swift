@@ -1,9 +1,9 @@
 /// The primary's side of replication, for all replicas of this node (also those of a node that is a replica itself).
 ///
-///     REPLCONF … ─▶ candidate ── PSYNC/SYNC ──▶ waiting ── snapshotTaken ──▶ preparing ─ snapshotSized ─┐  ($<length>)
-///                       │                                     └──────────────────────────────┐        │
-///                       │ PSYNC, decision: continue                                  ($EOF)  ▼        ▼
-///                       └──────────────────────────────▶ online ◀── transferCompleted ───── transferring
+///     REPLCONF … ─▶ candidate ── PSYNC/SYNC ──▶ waiting ── snapshotTaken ──▶ preparing
+///                       │                                                        │ released, and for
+///                       │ PSYNC, decision: continue                              ▼ $<length> also sized
+///                       └────────────────────▶ online ◀── transferCompleted ── transferring
 ///
 /// The machine stores no part of the log. Each replica has two positions in it: `handed` (given to the driver by
 /// `takeRange`) and `sent` (written to the socket). They keep the log from being trimmed (`retainFrom`), beginning with
@@ -38,6 +38,12 @@ package struct DownstreamMachine {
   /// Replicas that gave up an RDB with the expiries of hashes' fields, by name, and when: see
   /// `fieldExpiries(for:now:)`.
   var oldReplicas: [String: Int64] = [:]
+  /// The names of replicas that have loaded an RDB in that format.
+  var provenReplicas: Set<String> = []
+  /// The names of replicas whose next sync must be a full one, to show whether they load that format.
+  var replicasToTest: Set<String> = []
+  /// Replicas outside the quorum get nothing after this position.
+  package internal(set) var releasedEnd: Int64 = .max
   /// The totals of output over compressed links so far.
   package internal(set) var compression = LinkCompressionCounts()
 
@@ -78,6 +84,7 @@ package struct DownstreamMachine {
     /// The replica has no keys, whatever its offset is.
     var holdsNothing = false
     var isReturning: Bool = false
+    var past: ReplicaPast?
     var reclaims: Bool = false
     var takesHeartbeats: Bool = false
     var comparesData: Bool = false
@@ -143,6 +150,7 @@ package struct DownstreamMachine {
     package var isOnline: Bool { if case .online = phase { true } else { false } }
     package var streams: Bool { phase == .online(streams: true) }
     package var comparesData: Bool { candidate.comparesData }
+    var isMember: Bool { candidate.member != nil }
     package var group: Int? {
       switch phase {
       case .preparing(let group), .transferring(let group, _): group
@@ -167,6 +175,8 @@ package struct DownstreamMachine {
     var filter = SnapshotFilter.everything
     /// Its RDB has hashes with expiring fields, and it may be too old to read them. Its first ACK will show.
     var isOnTrial = false
+    /// nil if it has the commands for expiring fields, or keeps no copy.
+    var fieldExpiryFilter: FieldExpiryFilter?
     /// The number of pieces of its RDB that were sent.
     var piecesSent = 0
     /// The RDB that it is being sent has been produced to the end.
@@ -185,7 +195,9 @@ package struct DownstreamMachine {
     var offset: Int64?
     /// Milliseconds.
     var takenAt: Int64 = .min / 2
-    var isSized = false
+    /// The length of its RDB, once it has been counted.
+    var byteCount: Int64?
+    var isSized: Bool { byteCount != nil }
     /// Some hash in it has fields that expire.
     var holdsFieldExpiries = false
   }
@@ -215,6 +227,7 @@ package struct DownstreamMachine {
   package func isServer(_ id: Int) -> Bool { candidates[id].map { $0.listeningPort != 0 && !$0.rdbOnly } ?? false }
   package func saysItIsEmpty(_ id: Int) -> Bool { candidates[id]?.holdsNothing ?? false }
   package func saysItReturns(_ id: Int) -> Bool { candidates[id]?.isReturning ?? false }
+  package func past(of id: Int) -> ReplicaPast? { candidates[id]?.past }
 
   /// The lowest position that any replica or the backlog needs. The log may be trimmed before it.
   package var retainFrom: Int64 {

@@ -16,6 +16,8 @@ package struct ReplicationHistory: Hashable, Sendable {
   package private(set) var replid2: ReplicationID
   /// The highest byte number that may be asked for under `replid2`; -1 without one.
   package private(set) var secondReplidOffset: Int64
+  /// The histories that this log has continued, oldest first. Unlike `replid2`, they survive restarts and full syncs.
+  package private(set) var ancestors: [FormerHistory]
   /// Signs the names that this node gives; nil: they are random only.
   package private(set) var origin: ReplicationOrigin?
 
@@ -27,6 +29,7 @@ package struct ReplicationHistory: Hashable, Sendable {
     self.replid = replid
     self.replid2 = replid2
     self.secondReplidOffset = replid2.isNone ? -1 : secondReplidOffset
+    ancestors = replid2.isNone ? [] : [FormerHistory(id: replid2, end: max(1, secondReplidOffset) - 1)]
   }
 
   /// A primary that restarts with data that it saved under `saved` at `offset`: writes may have been lost after the
@@ -44,7 +47,7 @@ package struct ReplicationHistory: Hashable, Sendable {
 
   /// `REPLICAOF NO ONE` or a won election, with the log's end at `offset`.
   package mutating func becomePrimary(at offset: Int64, newID: ReplicationID) {
-    set(signed(newID), replid2: replid, secondReplidOffset: Self.following(offset))
+    rename(to: signed(newID), at: offset)
   }
 
   /// The bytes under the present name can no longer be vouched for (writes went unlogged, or `DEBUG CHANGE-REPL-ID`).
@@ -56,8 +59,20 @@ package struct ReplicationHistory: Hashable, Sendable {
   /// `+CONTINUE id` at `offset`: same bytes so far, another name from here on. False when the name is the one we had.
   package mutating func adoptContinue(_ id: ReplicationID, at offset: Int64) -> Bool {
     guard id != replid else { return false }
-    set(id, replid2: replid, secondReplidOffset: Self.following(offset))
+    rename(to: id, at: offset)
     return true
+  }
+
+  /// Adds the histories that precede the known ones, as files or a primary have listed them.
+  package mutating func inherit(_ older: [FormerHistory]) {
+    let known: [ReplicationID] = ancestors.map(\.id) + [replid]
+    ancestors = Array((older.filter { !known.contains($0.id) } + ancestors).suffix(FormerHistory.countMax))
+  }
+
+  private mutating func rename(to id: ReplicationID, at offset: Int64) {
+    let older: [FormerHistory] = ancestors
+    set(id, replid2: replid, secondReplidOffset: Self.following(offset))
+    inherit(older)
   }
 
   private func signed(_ id: ReplicationID) -> ReplicationID { origin.map { id.signed(by: $0) } ?? id }

@@ -24,6 +24,9 @@ package struct ReplicationOrigin: Hashable, Sendable {
 }
 
 extension ReplicationHistory {
+  /// Whether this node has begun the history `id` since its process started.
+  func isOfPresentStart(_ id: ReplicationID) -> Bool { id == replid || origin.map(id.isOfStart) == true }
+
   /// Whether a primary at this node's address began the history `id` before the present start.
   ///
   /// - Parameter isSameAddress: the replica has got that history from this address. A container may have a new host

@@ -75,10 +75,10 @@ extension UpstreamMachine {
     let text = printable(line)
     let isError = line.first == UInt8(ascii: "-")
     if step == .pong {
-      // A primary may ask for a password. One that has started empty must learn which replica has the most data. After
-      // any other error it is not ready, or not a Redis.
+      // A primary may ask for a password. One that has lost data must learn which replica has the most. After any
+      // other error it is not ready, or not a Redis.
       let harmless: [String] = [
-        "-NOAUTH", "-NOPERM", "-ERR operation not permitted", "-LOADING this primary has started empty",
+        "-NOAUTH", "-NOPERM", "-ERR operation not permitted", "-LOADING this primary has started",
       ]
       // A full leader has room for members.
       let isFull: Bool = configuration.isMember && text.hasPrefix("-ERR max number")
@@ -154,7 +154,9 @@ extension UpstreamMachine {
     let ofMember: [String] =
       configuration.isMember ? [DownstreamMachine.heartbeatCapability, DownstreamMachine.comparisonCapability] : []
     let users: [String] = configuration.usersDigest.map { [DownstreamMachine.usersCapability + String($0)] } ?? []
-    bytes += Self.command(["REPLCONF"] + [capabilities, ofMember, modules, users].joined().flatMap { ["capa", $0] })
+    let ofData: [String] = past.map { [$0.capability] } ?? []
+    let all: [[String]] = [capabilities, ofMember, modules, users, ofData]
+    bytes += Self.command(["REPLCONF"] + all.joined().flatMap { ["capa", $0] })
     handshake.expected.append(.capabilities)
     state = .handshake(handshake)
     actions.append(.send(link: link, bytes))

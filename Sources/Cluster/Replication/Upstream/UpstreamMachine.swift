@@ -38,6 +38,8 @@ package struct UpstreamMachine {
   package internal(set) var refusal: String?
   /// This node has no keys, whatever its offset is. A primary that has lost its data need not protect it.
   package var holdsNothing = false
+  /// Lets a primary that has restarted from older files see whether this node has later writes. nil for a member.
+  package var past: ReplicaPast?
   /// A link to the present address has worked, so the data are from there.
   var hasFollowedPrimary: Bool = false
   /// This node is a primary that takes its data back from a replica.

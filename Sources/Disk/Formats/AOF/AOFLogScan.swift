@@ -19,6 +19,9 @@ package struct AOFLogScan: Sendable {
   /// The epoch of the newest leadership whose data the files contain; 0: none.
   package private(set) var historyEpoch: UInt64 = 0
 
+  /// The ids that the log had before `replicationID`, oldest first, and the offsets at which they were replaced.
+  package private(set) var formerIDs: [(id: String, end: Int64)] = []
+
   private var current: AOFLoadPlan.File?
   /// Whether the current file has identified itself.
   private var isAnnounced = false
@@ -131,6 +134,7 @@ package struct AOFLogScan: Sendable {
 
   private mutating func forget() {
     marks = []
+    formerIDs = []
     increments = []
     replicationID = nil
     historyEpoch = 0
@@ -141,6 +145,7 @@ package struct AOFLogScan: Sendable {
     guard let current else { return }
     // There is a gap, or another server has appended something.
     if replicationID != nil, offset != self.offset { forget() }
+    if let former: String = replicationID, former != id { formerIDs.append((id: former, end: offset)) }
     replicationID = id
     historyEpoch = epoch
     self.offset = offset

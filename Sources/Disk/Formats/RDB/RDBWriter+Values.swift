@@ -15,7 +15,7 @@ extension RDBWriter {
 
   /// Writes the type's byte and the value, as at the beginning of DUMP's payload.
   package mutating func typeAndValue(of entry: Entry) {
-    let form = ValueForm(entry)
+    let form = ValueForm(entry, fieldExpiries: options.fieldExpiries)
     write(atMost: 1) { $0.byte(form.type.rawValue) }
     value(of: entry, form) { _ in }
   }

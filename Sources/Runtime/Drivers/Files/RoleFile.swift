@@ -37,7 +37,7 @@ final class RoleFile: Sendable {
     let primary: ServerAddress? = if let saved { saved.primary(whenConfigured: configured) } else { configured }
     let isOutdated: Bool = saved != nil && primary == configured
     state.withLock { $0 = State(path: path, configured: configured, saved: saved, isOutdated: isOutdated) }
-    host.withCore { $0.start(following: primary, saving: host.options.isServerProcess ? .forSentinels : .always) }
+    host.withCore { $0.start(following: primary) }
     guard let path, saved != nil else { return }
     let reason: String =
       isOutdated
@@ -76,11 +76,18 @@ final class RoleFile: Sendable {
 
   /// Blocks.
   func saveIfDue(_ host: NodeHost) {
-    state.withLock { state in
-      guard let known: State = state, isDue.exchange(false, ordering: .relaxed) else { return }
-      guard let role: ReplicationSource = host.withCore({ $0.settledRole }) else { return requestSave() }
-      write(SavedRole(configured: known.configured, primary: role.address), &state, host)
+    let change: Int? = state.withLock { state in
+      guard let known: State = state, isDue.exchange(false, ordering: .relaxed) else { return nil }
+      guard let (source, change) = host.withCore({ $0.settledRole }) else {
+        requestSave()
+        return nil
+      }
+      write(SavedRole(configured: known.configured, primary: source.address), &state, host)
+      return change
     }
+    guard let change else { return }
+    let now: Int64 = host.clock.wallMilliseconds()
+    host.withCore { $0.roleSaveEnded(change: change, now: now) }
   }
 
   private func write(_ role: SavedRole?, _ state: inout State?, _ host: NodeHost) {

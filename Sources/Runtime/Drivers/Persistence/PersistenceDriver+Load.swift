@@ -145,6 +145,7 @@ extension PersistenceDriver {
     }
     if let id = scan.log.replicationID {
       core {
+        $0.noteFormerIDs(scan.log.formerIDs)
         $0.adoptLoggedHistory(
           epoch: scan.log.historyEpoch, id: id, start: scan.log.start, offset: scan.log.offset,
           streamDatabase: scan.databaseIndex)

@@ -89,7 +89,7 @@ enum ConfigurationCommands {
     let node = call.node
     let hasFile: Bool = !node.process.identity.configurationFile.isEmpty
     // Without a file, the role is still saved. The other settings are not, so the reply is an error in any case.
-    guard hasFile || node.process.roleSaving != .never else { throw CommandError(ConfigurationFile.missingText) }
+    guard hasFile || node.process.roleSaves.isOn else { throw CommandError(ConfigurationFile.missingText) }
     node.effects.append(.rewriteConfiguration(call.session))
     // Sentinels send it within MULTI. The file is written after the transaction, and a failure is logged.
     if call.engine.isExecutingTransaction {

@@ -105,14 +105,18 @@ extension DumpCommands {
   }
 
   /// Logs an absolute expiry time, and REPLACE, so that the command cannot fail on a replica.
+  ///
+  /// A server refuses the payloads of later versions, and Redis and Valkey have different formats for expiring fields.
+  /// So the log gets the value in the format of Redis 7.0, and the expiry times of its fields as commands.
   private static func recordRestore(_ call: Call, _ expiry: Int64?, _ options: Options) {
     let effects = call.engine.effects
-    guard effects.isRecording else { return }
+    guard effects.isRecording, let entry: Entry = call.database.peek(call.key(1)) else { return }
+    let compresses: Bool = call.node.configuration.rdbcompression.compressesStrings
     let words = options.idleSeconds != nil || options.frequency != nil ? 2 : 0
     effects.begin(call.database.index, 5 + (expiry == nil ? 0 : 1) + words, "RESTORE")
     effects.argument(call[1].buffer)
     effects.argument(expiry ?? 0)
-    effects.argument(call[3].buffer)
+    effects.argument(call.node.persistence.payload(of: entry, compresses: compresses, fieldExpiries: .omitted))
     effects.argument("REPLACE")
     if expiry != nil { effects.argument("ABSTTL") }
     if let seconds = options.idleSeconds {
@@ -122,5 +126,6 @@ extension DumpCommands {
       effects.argument("FREQ")
       effects.argument(frequency)
     }
+    call.database.recordFieldExpiries(of: entry, at: call.key(1))
   }
 }

@@ -64,8 +64,9 @@ enum ReplicationCommands {
     guard node.failover == nil else { throw CommandError("ERR REPLICAOF not allowed while failing over.") }
     if node.quorum != nil { return try QuorumCommands.replicaOf(call) }
     if call.is(1, "NO"), call.is(2, "ONE") {
-      if node.isReplica { node.becomePrimary(requestedBy: call.clientDescription) }
-      return call.reply.ok()
+      guard node.isReplica else { return call.reply.ok() }
+      node.becomePrimary(requestedBy: call.clientDescription)
+      return node.confirmNewRole(to: call)
     }
     let invalidPort = CommandError("ERR Invalid master port")
     let port = try call.integer(2, or: invalidPort)
@@ -76,7 +77,8 @@ enum ReplicationCommands {
     }
     let isSame: Bool = node.upstream.isReplica(of: host, Int(port))
     node.replicate(host, Int(port), requestedBy: call.clientDescription, now: node.now)
-    call.reply.simple(isSame ? "OK Already connected to specified master" : "OK")
+    guard !isSame else { return call.reply.simple("OK Already connected to specified master") }
+    node.confirmNewRole(to: call)
   }
 
   static let notMember: CommandError = CommandError(
@@ -126,7 +128,7 @@ enum ReplicationCommands {
 
   static func psync(_ call: Call) throws(CommandError) {
     let arguments = (1..<call.count).map { call.bytes($0) }
-    if let refusal = call.node.emptyStartRefusal(arguments, of: call.session) { throw refusal }
+    if let refusal = call.node.safeStartRefusal(arguments, of: call.session) { throw refusal }
     if call.count > 3, call.is(3, "FAILOVER"), call.node.offersQuorum {
       throw CommandError(
         "ERR PSYNC FAILOVER changes the primary without a vote, which 'tern-durability quorum' does not allow")
@@ -175,6 +177,9 @@ enum ReplicationCommands {
     let node = call.node
     let id = Int(call.session.id)
     node.replicas.add(call.session)
+    // A replica that has loaded a snapshot has no log yet. The machine would rename its history, as if the data had no
+    // position, and a primary that takes them back could not recognize its own replica.
+    if node.isReplica, node.upstream.resume != nil { node.startLogging() }
     call.engine.effects.commit()
     // Other clients may have written during this hold of the node's lock. Notify everything that waits for the log to
     // grow before the machine learns the new end.

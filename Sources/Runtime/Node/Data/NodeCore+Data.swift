@@ -59,6 +59,7 @@ extension NodeCore {
       if let table: UserTable = load.users { users?.replaceTable(by: table) }
       if let replid: ReplicationID = load.replid {
         history.adoptFullResync(replid)
+        history.inherit(load.formerHistories)
       } else {
         renewHistory()
       }

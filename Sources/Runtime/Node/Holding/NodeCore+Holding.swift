@@ -71,6 +71,8 @@ extension NodeCore {
   /// Records that the log is durable up to `offset`, and releases everything that was waiting for that part of the log.
   func release(upTo offset: Int64) {
     holding.releasedOffset = offset
+    // Replicas come before clients, so that a failover finds each acknowledged write on its way to them.
+    releaseToReplicas()
     publishStanding()
     if quorum != nil { holding.noteCommittedCounts(dataEnd: leads ? dataEnd : nil) }
     if program.feeds.isUsed { program.feeds.wakeAll() }
@@ -123,8 +125,9 @@ extension NodeCore {
   func updateHolding() {
     if quorum != nil { return updateQuorumHolding() }
     let mayWaitForDisk: Bool = aof.isOn && aof.lastWriteSucceeded && !isReplica
-    guard mayWaitForDisk else { return release(upTo: .max) }
-    release(upTo: configuration.appendfsync == .always ? aof.syncedOffset : aof.heldFrom ?? .max)
+    let withSavedRole: Int64 = process.roleSaves.heldFrom ?? .max
+    guard mayWaitForDisk else { return release(upTo: withSavedRole) }
+    release(upTo: min(withSavedRole, configuration.appendfsync == .always ? aof.syncedOffset : aof.heldFrom ?? .max))
   }
 
   private func updateQuorumHolding() {

@@ -265,10 +265,12 @@ extension NodeCore {
     }
   }
 
-  /// Records an auxiliary field of an RDB file that is being loaded, if the field concerns the quorum or its users.
+  /// Records an auxiliary field of an RDB file that is being loaded, if it concerns other nodes or shared users.
   package func noteQuorumField(_ name: String, value: [UInt8]) {
     if name == UserTable.fieldName {
       users?.noteStored(value)
+    } else if name == FormerHistory.fieldName {
+      persistence.loaded.ancestors = FormerHistory.list(from: String(decoding: value, as: UTF8.self))
     } else {
       quorum?.noteField(name, value: value)
     }

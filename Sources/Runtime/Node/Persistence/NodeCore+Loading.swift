@@ -59,7 +59,7 @@ extension NodeCore {
     // A member's reload has overtaken DEBUG RELOAD, and ends by itself.
     guard !data.repeatsCommands else { return }
     engine.settings.lazyExpireEnabled = true
-    engine.dirty = 0
+    persistence.noteSaved(changes: engine.dirty)
     noteStart()
     reviewRelocation()
     followConfiguredPrimary(now: now)
@@ -105,6 +105,13 @@ extension NodeCore {
     persistence.loaded.expiredKeys = expired
   }
 
+  /// Records the ids that the append-only file has had after its base. Call this before its history is adopted.
+  package func noteFormerIDs(_ ids: [(id: String, end: Int64)]) {
+    for (text, end) in ids {
+      if let id = ReplicationID(text) { persistence.loaded.ancestors.append(FormerHistory(id: id, end: end)) }
+    }
+  }
+
   /// The loaded data are the state at `offset` of the history `id`, from which a restarted node may continue.
   ///
   /// - Parameter streamDatabase: the database that a replica's stream had selected there
@@ -121,5 +128,6 @@ extension NodeCore {
       downstream.activateBacklog(now: steadyTime)
       startLogging(isNamed: true)
     }
+    history.inherit(exchange(&persistence.loaded.ancestors, with: []))
   }
 }

@@ -51,6 +51,8 @@ package final class PersistenceState: NodePart {
   var snapshots = SnapshotJobs()
   var savePoints: SavePoints = SavePoints([])
   var stopsWritesOnError: Bool = false
+  /// The changes that `engine.dirty` no longer counts.
+  private var savedChangeCount: Int64 = 0
   /// For DUMP. Its buffers are large, so they are reused.
   private var payloadWriter = RDBWriter()
 
@@ -122,7 +124,7 @@ package final class PersistenceState: NodePart {
       if save.kind == .background { last.succeeded = false }
       return save.waiters
     }
-    engine.dirty = max(0, engine.dirty - save.changes)
+    noteSaved(changes: save.changes)
     (last.succeeded, last.time, last.bytes) = (true, now / 1000, bytes)
     last.savedAt = steadyTime
     last.logOffset = job.snapshot.logOffset
@@ -160,9 +162,19 @@ package final class PersistenceState: NodePart {
   }
 
   /// The reply of DUMP for this entry.
-  func payload(of entry: Entry, compresses: Bool) -> [UInt8] {
+  func payload(of entry: Entry, compresses: Bool, fieldExpiries: RDBWriter.FieldExpiries = .redis) -> [UInt8] {
+    payloadWriter.options.fieldExpiries = fieldExpiries
     payloadWriter.options.compression = compresses
     return ValuePayload.encode(entry, with: &payloadWriter)
+  }
+
+  /// Grows with every change of the data. Unlike `engine.dirty`, a save does not reset it.
+  var changeCount: Int64 { savedChangeCount + engine.dirty }
+
+  func noteSaved(changes: Int64) {
+    let count: Int64 = min(changes, engine.dirty)
+    engine.dirty -= count
+    savedChangeCount += count
   }
 }
 
@@ -193,4 +205,6 @@ struct LoadedData {
   var resumePoint: UpstreamMachine.ResumePoint?
   /// The same, for the backup.
   var position: (replid: String, offset: Int64)?
+  /// The histories that the files have continued, until the node adopts its history from them.
+  var ancestors: [FormerHistory] = []
 }

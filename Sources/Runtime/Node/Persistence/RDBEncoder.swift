@@ -1,5 +1,6 @@
 internal import TernEngine
 internal import TernFormats
+internal import TernReplication
 
 /// How RDB files and full syncs store a key's last use. As in Redis, it depends on the eviction policy.
 package enum KeyAccessForm: Hashable, Sendable {
@@ -50,11 +51,12 @@ package struct RDBEncoder {
         .init(streamDB: max(0, job.streamDatabase), id: $0, offset: job.snapshot.logOffset)
       },
       isAOFBase: job.isAOFBase)
-    header.holdsFieldExpiries = job.snapshot.holdsFieldExpiries && !job.excludesData
+    header.holdsFieldExpiries = job.hasFormatOfFieldExpiries && !job.excludesData
     writer.header(header)
     if job.historyEpoch > 0 { writer.aux("tern-history-epoch", String(job.historyEpoch)) }
     if let members = job.membership { writer.aux("tern-members", members) }
     if let ancestry = job.ancestry { writer.aux("tern-lineage", ancestry) }
+    if !job.formerHistories.isEmpty { writer.aux(FormerHistory.fieldName, FormerHistory.text(of: job.formerHistories)) }
     if let users = job.users { writer.aux(Array(UserTable.fieldName.utf8), UserChange.encode(users.changes)) }
     for library in job.functions { writer.function(library) }
     if !job.excludesData { definers = writer.definitions(job.snapshot.derived.followers, of: job.modules) }

@@ -37,10 +37,16 @@ extension NodeCore {
       holding.ownTail =
         (holding.ownTail.upperBound == start ? holding.ownTail.lowerBound : start)..<engine.log.endOffset
       logGrew()
-    case .promote(let id):
-      becomePrimary(requestedBy: replicas[id].map { $0.address } ?? "failover")
-      noteNewRole(isHandover: true)
+    case .promote(let id): becomePrimary(requestedBy: replicas[id].map { $0.address } ?? "failover")
     }
+  }
+
+  /// Lets replicas outside the quorum have the part of the log that neither a failover nor a restart can undo.
+  func releaseToReplicas() {
+    let end: Int64 = isMixed ? .max : quorum?.point.committed ?? holding.releasedOffset
+    // This runs for each batch of writes, so the clock is read only after a change.
+    guard end != inPlace(&downstream, { $0.releasedEnd }) else { return }
+    perform(downstream.release(upTo: end, now: steadyTime))
   }
 
   /// Starts the log. Earlier writes have no offset, so the log gets a new name. Otherwise replicas might ask for bytes
@@ -74,7 +80,7 @@ extension NodeCore {
     engine.effects.commit()
     afterCommands()
     // The data are older than the log, which is still empty. A replica at offset 0 would look like an empty one if this
-    // node lost its data later (`emptyStartRefusal`), and so would an offset that is a multiple of a keepalive's
+    // node lost its data later (`safeStartRefusal`), and so would an offset that is a multiple of a keepalive's
     // length.
     if engine.log.endOffset == 0, !isReplica, !holdsNothing {
       engine.log.append(RESPCommand.encode("PING", "data"))
@@ -84,10 +90,12 @@ extension NodeCore {
     job.isCompressed = filter.isCompressed
     if !filter.includesUsers { job.users = nil }
     job.fieldExpiries = .init(filter.fieldExpiries)
+    job.declaresFieldExpiries = filter.declaresFieldExpiries
     persistence.snapshots.open(group, job)
+    releaseToReplicas()
     perform(
       downstream.snapshotTaken(
-        group: group, offset: job.snapshot.logOffset, holdsFieldExpiries: job.snapshot.holdsFieldExpiries,
+        group: group, offset: job.snapshot.logOffset, holdsFieldExpiries: job.hasFormatOfFieldExpiries,
         history: history, now: steadyTime
       ))
     if framing == .length, persistence.snapshots.use(group) != nil { effects.append(.measure(group: group, job)) }
@@ -109,7 +117,8 @@ extension NodeCore {
       excludesData: excludesData,
       functions: functions, modules: modules.all, access: KeyAccessForm(configuration),
       historyEpoch: quorum?.historyEpoch ?? 0,
-      membership: quorum?.membershipText, ancestry: quorum?.ancestryText, users: users?.snapshot)
+      membership: quorum?.membershipText, ancestry: quorum?.ancestryText, users: users?.snapshot,
+      formerHistories: isUnderOffset && quorum == nil ? history.ancestors : [])
   }
 
   private func release(_ snapshot: Snapshot?) { if let snapshot { engine.release(snapshot) } }
@@ -198,8 +207,15 @@ extension NodeCore {
       replicas.disconnect(session)
       return nil
     }
-    users?.conceal(&bytes, from: range.lowerBound, for: Int(session.id))
-    return (bytes, range.upperBound)
+    return adapt(&bytes, from: range.lowerBound, for: Int(session.id)) ? (bytes, range.upperBound) : nil
+  }
+
+  /// Replaces what the replica may not see or cannot apply. Returns false if the replica was disconnected instead.
+  private func adapt(_ bytes: inout [UInt8], from start: Int64, for id: Int) -> Bool {
+    users?.conceal(&bytes, from: start, for: id)
+    let disconnection: [DownstreamAction] = downstream.filterFieldExpiries(in: &bytes, for: id, now: steadyTime)
+    perform(disconnection)
+    return disconnection.isEmpty
   }
 
   /// The next message in a replica's stream that is not part of the log, if one is due.
@@ -239,7 +255,7 @@ extension NodeCore {
     let excess: Int64 = start + Int64(bytes.count) - downstream.streamEnd(for: Int(session.id))
     if excess > 0, excess < bytes.count { bytes.removeLast(Int(excess)) }
     guard downstream.tookFromDisk(Int(session.id), start..<start + Int64(bytes.count)) else { return nil }
-    users?.conceal(&bytes, from: start, for: Int(session.id))
+    guard adapt(&bytes, from: start, for: Int(session.id)) else { return nil }
     return downstream.isCompressed(Int(session.id))
   }
 

@@ -59,7 +59,9 @@ extension NodeCore {
 
   /// A full sync is about to replace the data. The files are set aside unless the new data certainly contain them.
   private func keepDataThatMayBeUnique() {
-    guard quorum != nil || !configuration.ternCluster.isEmpty, !holdsNothing || hasMadeRoom else { return }
+    let hasUniqueWrites: Bool = exchange(&safeStart.hasUniqueWrites, with: false)
+    guard quorum != nil || !configuration.ternCluster.isEmpty || hasUniqueWrites else { return }
+    guard !holdsNothing || hasMadeRoom else { return }
     if let quorum, !isMixed, syncs.divergence == nil, let leader = quorum.ancestry.leader,
       leader.cluster == quorum.ancestry.lineage?.cluster,
       leader.continues(QuorumPosition(historyEpoch: quorum.historyEpoch, offset: engine.log.endOffset))

@@ -20,6 +20,7 @@ extension NodeCore {
 
   package func primaryConnected(link: Int, now: Int64) {
     setTime(now)
+    describeDataToPrimary()
     perform(upstream.connected(link: link, now: steadyTime))
     afterLinkEvent()
   }
@@ -193,6 +194,7 @@ extension NodeCore {
 
   private func execute(_ session: Session, _ bytes: UnsafeRawBufferPointer) -> Int {
     let start: Int64 = engine.log.endOffset
+    let changeCount: Int64 = persistence.changeCount
     var consumed: Int = 0
     var end: Int = 0
     // The commit offset may stop at any of the leader's batches. With a snapshot at each, reads need not wait for a
@@ -204,6 +206,9 @@ extension NodeCore {
       consumed += executeAndLog(session, UnsafeRawBufferPointer(rebasing: bytes[consumed..<end]))
     } while end < bytes.count && isIntact(session)
     guard engine.log.endOffset != start else { return consumed }
+    if persistence.changeCount == changeCount, start < engine.log.endOffset {
+      stream.noteIdle(start..<engine.log.endOffset)
+    }
     perform(upstream.applied(to: engine.log.endOffset, link: upstream.link, now: steadyTime))
     if stream.needsAcknowledgement {
       stream.needsAcknowledgement = false

@@ -14,6 +14,8 @@ struct PrimaryStream {
   /// The commands that are being executed include heartbeats, which must not be logged.
   var hasHeartbeats: Bool = false
   var leaseNotices: [LeaseNotice] = []
+  /// The latest stretch of the log whose commands have not changed the data, such as PING and PUBLISH.
+  var idleTail: Range<Int64> = -1 ..< -1
   /// Input during a pause.
   var held = HeldStream()
   var databaseIndex: Int { session.map { $0.missingDatabase ?? $0.databaseIndex } ?? 0 }
@@ -29,7 +31,17 @@ struct PrimaryStream {
   var hasMore: Bool { expander.hasMore && held.pieces.isEmpty }
 
   /// The live stream of a link begins.
-  mutating func begin() { (expander, heldWireBytes) = (LinkExpander(.stream), 0) }
+  mutating func begin() {
+    expander = LinkExpander(.stream)
+    heldWireBytes = 0
+    idleTail = -1 ..< -1
+  }
+
+  /// The commands at these offsets have not changed the data.
+  mutating func noteIdle(_ offsets: Range<Int64>) {
+    idleTail =
+      (idleTail.upperBound == offsets.lowerBound ? idleTail.lowerBound : offsets.lowerBound)..<offsets.upperBound
+  }
 
   mutating func discardPartialCommand(_ engine: Engine) {
     (held, pending, unlogged) = (HeldStream(), [], [])

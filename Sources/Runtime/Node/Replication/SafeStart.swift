@@ -1,37 +1,53 @@
 internal import TernEngine
 internal import TernReplication
 
-/// Protects against the best-known way to lose all data with Redis. A primary that has lost its disk starts empty, and
-/// its replicas, which have the only copies, are then synced with the empty primary. With `tern-safe-start`, such a
-/// replica has to wait. This only happens if a sentinel or an operator can help.
+/// Protects against the best-known way to lose data with Redis. A primary restarts empty or from older files, and its
+/// replicas, which have the only copies of the lost writes, are then synced with it. With `tern-safe-start`, such a
+/// replica has to wait.
 ///
-/// A replica waits if this node started without data, and an earlier start of a primary at this address began the
-/// replica's history (`ReplicationOrigin`). So the replica followed this node, and has the lost data. All other
-/// replicas are synced, as in Redis. While a replica waits:
+/// After a start without data, a replica waits if an earlier start of a primary at this address began its history
+/// (`ReplicationOrigin`). After a start with data, the `RestartPoint` decides. All other replicas are synced, as in
+/// Redis. While a replica waits, the first row that fits applies:
 ///
-///     keys here | sentinel | files gone | clients            | until
-///     ----------+----------+------------+--------------------+-------------------------------------------------------
-///     none      | yes      |            | get EMPTYSTART     | the sentinels have promoted the replica, and made this
-///               |          |            |                    | node its replica
-///     none      | no       | yes        | get EMPTYSTART     | an operator decides. From a replica of Tern, the data
-///               |          |            |                    | are taken back instead
-///     none      | no       | no         | are served         | no sentinel has come within 5 seconds of the start
-///     some      | yes      |            | are served, but a  | the sentinels have promoted the replica
-///               |          |            | sentinel's PING is |
-///               |          |            | refused            |
-///     some      | no       | yes        | are served         | an operator decides, or the replica stops asking
-///     some      | no       | no         | are served         | no sentinel has come within 5 seconds of the start
+///     this node            | the replica           | sentinel | clients          | until
+///     ---------------------+-----------------------+----------+------------------+-----------------------------------
+///     is empty             |                       | yes      | get EMPTYSTART   | the sentinels have promoted the
+///                          |                       |          |                  | replica, and demoted this node
+///     has taken no write   | runs Tern, and has    |          | get LOADING      | this node has taken the data back
+///                          | all that this one has |          |                  |
+///                          | has the longer log,   | yes      | get EMPTYSTART   | as in the first row, but for at
+///                          | and has come in time  |          |                  | most three minutes
+///     is empty, files gone |                       |          | get EMPTYSTART   | an operator decides
+///                          |                       |          | are served       | an operator decides
 ///
-/// A replica without keys waits for at most those 5 seconds, and no client is refused because of it.
+/// A replica without keys waits for at most 5 seconds, and no client is refused because of it.
 ///
 /// To take its data back, the primary is for one full sync a replica of the replica that has the most. Only Tern's
 /// replicas serve a sync while their own link is down.
 final class SafeStart: NodePart {
-  /// When this node started without data, in `steadyTime`; nil if it had some.
-  private var emptySince: Int64?
-  private var isNoted = false
-  /// Persistence was on at that start, but there was no file.
-  private var hasLostFiles = false
+  /// The beginning of this node's time as a primary that nobody has promoted.
+  struct Start {
+    enum Data {
+      /// - Parameter hasLostFiles: persistence is on, but there was no file
+      case empty(hasLostFiles: Bool)
+      /// - Parameter changeCount: `PersistenceState.changeCount` after loading
+      case loaded(RestartPoint, changeCount: Int64)
+    }
+
+    let data: Data
+    /// In `steadyTime`.
+    let time: Int64
+
+    var isEmpty: Bool { if case .empty = data { true } else { false } }
+    var hasLostFiles: Bool { if case .empty(let hasLostFiles) = data { hasLostFiles } else { false } }
+    var description: String { isEmpty ? "empty" : "with older data" }
+  }
+
+  /// nil if no replica is protected: this node has started as a replica or a member, or has followed another node.
+  private var start: Start?
+  private(set) var isNoted: Bool = false
+  /// This node was demoted in favour of a waiting replica, which lacks some of its writes.
+  var hasUniqueWrites: Bool = false
   /// Replicas that have the lost data, by name. A replica stays in the list while it is disconnected, so that it is not
   /// emptied when it returns.
   private var waiting: [String: Waiter] = [:]
@@ -53,6 +69,9 @@ final class SafeStart: NodePart {
     /// The address in the form of `Session.addressWithoutPort`.
     var host: String
     var offset: Int64
+    var lead: RestartPoint.Lead
+    /// It first asked within `returnMilliseconds` of the start.
+    var isEarly: Bool
     /// Where it listens; nil unless it can give its data back.
     var address: ServerAddress?
   }
@@ -69,21 +88,31 @@ final class SafeStart: NodePart {
   /// Before that, writes of clients would be lost.
   private static let demotionMilliseconds: Int64 = 18_000
 
+  /// Sentinels that have not promoted a replica by then cannot, and a primary with data is better than none.
+  private static let failoverMilliseconds: Int64 = 180_000
+
   /// A sync that has not begun by then will not.
   private static let reclaimTimeout: Int64 = 15_000
-  private static let reclaimText: String =
-    "LOADING this primary has started empty, and takes its data back from a replica"
 
-  /// Only the first call counts, since DEBUG RELOAD loads data long after the start.
-  func noteStart(isEmpty: Bool, expectsFiles: Bool, now: Int64) {
-    if !isNoted, isEmpty { (emptySince, hasLostFiles) = (now, expectsFiles) }
+  /// - Parameter start: nil protects no replica
+  func noteStart(_ start: Start?) {
+    self.start = start
     isNoted = true
+    waiting = [:]
   }
 
-  /// The node follows a new primary. Unless that is to take data back, it has more data than were lost here.
-  func noteNewPrimary(keepsWaiters: Bool) {
+  /// The node follows a new primary. Unless that is to take data back, somebody has chosen that primary's data.
+  func noteNewPrimary(isReclaim: Bool, changeCount: Int64) {
     reason = nil
-    if !keepsWaiters { emptySince = nil }
+    guard !isReclaim, start != nil else { return }
+    let isCopied: Bool = hasTakenNoWrite(changeCount) && waiting.values.allSatisfy { $0.lead == .complete }
+    hasUniqueWrites = !waiting.isEmpty && !isCopied
+    start = nil
+  }
+
+  private func hasTakenNoWrite(_ changeCount: Int64) -> Bool {
+    if case .loaded(_, let loadedCount)? = start?.data { return changeCount == loadedCount }
+    return keyCount + engine.definitionCount == 0
   }
 
   private func isMonitoredBySentinel(now: Int64) -> Bool {
@@ -91,87 +120,121 @@ final class SafeStart: NodePart {
     return now - monitoredAt < Self.sentinelMilliseconds
   }
 
-  /// Returns why a replica that asks for `offset` of a history from an earlier start must wait; nil if it need not.
-  func keepWaiting(_ session: Session, history: [UInt8], offset: Int64, _ downstream: DownstreamMachine, now: Int64)
-    -> String?
-  {
-    guard let since = emptySince else { return nil }
-    let name = downstream.candidateName(Int(session.id), address: session.peerHost)
-    // One history with data in 14 has such a length, too. With a sentinel it is always chance, as its messages are in
-    // the stream.
-    let hasOnlyKeepalives: Bool =
-      (offset - 1).isMultiple(of: DownstreamMachine.keepaliveBytes) && !isMonitoredBySentinel(now: now)
-    let hasData = !downstream.saysItIsEmpty(Int(session.id)) && !hasOnlyKeepalives
-    guard keepsWaiting(hasData: hasData, isKnown: waiting[name] != nil, age: now - since, now: now) else { return nil }
-    waiting[name] = .init(
-      askedAt: now, hasData: hasData, host: session.addressWithoutPort, offset: offset,
-      address: downstream.isTern(Int(session.id)) ? ServerAddress(name) : nil)
-    let reason =
-      waitingReason
-      ?? "this primary started empty, and the replica at \(session.peerHost) has data of the history "
-      + "\(printable(history)) up to offset \(offset - 1): fail over to it, or let it be emptied by "
-      + "CONFIG SET tern-safe-start no"
-    if waitingReason == nil {
-      waitingReason = reason
-      log(.warning, "Replica \(name) is kept waiting: \(reason)")
+  /// Returns why a replica must wait; nil if it need not.
+  ///
+  /// - Parameter replica: its history, and the end of its log
+  func keepWaiting(
+    _ session: Session, replica: FormerHistory, history: ReplicationHistory, _ downstream: DownstreamMachine, now: Int64
+  ) -> String? {
+    guard let start else { return nil }
+    let id: Int = Int(session.id)
+    let name: String = downstream.candidateName(id, address: session.peerHost)
+    let age: Int64 = now - start.time
+    let isEarly: Bool = waiting[name]?.isEarly ?? (age <= Self.returnMilliseconds)
+    let isSameAddress: Bool = downstream.saysItReturns(id)
+    let lead: RestartPoint.Lead
+    var hasData: Bool = true
+    switch start.data {
+    case .empty:
+      guard isEarly, history.isOfEarlierStart(replica.id, isSameAddress: isSameAddress) else { return nil }
+      // One history with data in 14 has such a length, too. With a sentinel it is always chance, as its messages are
+      // in the stream. Tern says whether it is empty.
+      let hasOnlyKeepalives: Bool =
+        replica.end.isMultiple(of: DownstreamMachine.keepaliveBytes) && !downstream.isTern(id)
+        && !isMonitoredBySentinel(now: now)
+      hasData = !downstream.saysItIsEmpty(id) && !hasOnlyKeepalives
+      guard hasData || age < Self.sentinelMilliseconds else { return nil }
+      lead = .complete
+    case .loaded(let point, _):
+      let past: ReplicaPast? = downstream.past(of: id)
+      guard let found = point.lead(of: replica, past: past, isSameAddress: isSameAddress, over: history) else {
+        return nil
+      }
+      // Nothing shows that unrelated data are the later ones. A replica that was away for long has earlier ones.
+      guard found != .unrelated || isEarly && !downstream.saysItIsEmpty(id) else { return nil }
+      lead = found
     }
+    waiting[name] = Waiter(
+      askedAt: now, hasData: hasData, host: session.addressWithoutPort, offset: replica.end, lead: lead,
+      isEarly: isEarly, address: downstream.isTern(id) ? ServerAddress(name) : nil)
+    if let waitingReason { return waitingReason }
+    let reason: String = """
+      this primary started \(start.description), and the replica at \(session.peerHost) has data of the history \
+      \(replica.id) up to offset \(replica.end): fail over to it, or let it be \
+      \(start.isEmpty ? "emptied" : "rolled back") by CONFIG SET tern-safe-start no
+      """
+    waitingReason = reason
+    log(.warning, "Replica \(name) is kept waiting: \(reason)")
     return reason
   }
 
   /// The replica has the data of this start now.
   func noteServed(_ replica: String) { waiting[replica] = nil }
 
-  private func keepsWaiting(hasData: Bool, isKnown: Bool, age: Int64, now: Int64) -> Bool {
-    guard isKnown || age <= Self.returnMilliseconds else { return false }
-    if age < Self.sentinelMilliseconds { return true }
-    return hasData && (isMonitoredBySentinel(now: now) || hasLostFiles)
-  }
-
   /// Applies the table above. Sentinels and replicas may have come or gone.
   ///
   /// - Returns: whether `reason` has changed, and the replica to take the data back from now; nil if no replica has
   ///   been kept waiting
-  func review(isOn: Bool, now: Int64) -> (hasChanged: Bool, source: ServerAddress?)? {
+  func review(isOn: Bool, changeCount: Int64, now: Int64) -> (hasChanged: Bool, source: ServerAddress?)? {
     guard let waitingReason else { return nil }
-    let isMonitored = isMonitoredBySentinel(now: now)
-    let silence = isMonitored ? Self.monitoredSilenceMilliseconds : Self.silenceMilliseconds
-    let waiting = self.waiting.values.filter { isOn && now - $0.askedAt <= silence }
-    let hasData = waiting.contains(where: \.hasData)
-    let awaitsDemotion =
-      isOn && isMonitored
-      && self.waiting.values.contains { $0.hasData && now - $0.askedAt <= Self.demotionMilliseconds }
-    let isClosed =
-      (hasData || awaitsDemotion) && keyCount + engine.definitionCount == 0 && (isMonitored || hasLostFiles)
-    // Without a source, an operator or a sentinel must decide.
-    let source: ServerAddress? =
-      isClosed && !isMonitored && !hasReclaimFailed
-      ? waiting.filter(\.hasData).max { $0.offset < $1.offset }?.address : nil
-    let text: String = source == nil ? "EMPTYSTART \(waitingReason)" : Self.reclaimText
+    let isMonitored: Bool = isMonitoredBySentinel(now: now)
+    let silence: Int64 = isMonitored ? Self.monitoredSilenceMilliseconds : Self.silenceMilliseconds
+    let known: [Waiter] = isOn ? waiting.sorted { $0.key < $1.key }.map(\.value) : []
+    let asking: [Waiter] = known.filter { now - $0.askedAt <= silence }
+    let age: Int64 = now - (start?.time ?? now)
+    let isUnchanged: Bool = hasTakenNoWrite(changeCount)
+    let isEmpty: Bool = isUnchanged && start?.isEmpty == true
+
+    let mayReclaim: Bool = isUnchanged && !hasReclaimFailed && !(isEmpty && isMonitored)
+    let best: Waiter? = asking.filter { $0.hasData && $0.lead == .complete }.max { $0.offset < $1.offset }
+    let source: ServerAddress? = mayReclaim ? best?.address : nil
+    func shouldBePromoted(_ waiter: Waiter) -> Bool {
+      guard isMonitored, source == nil, waiter.hasData else { return false }
+      let isBetter: Bool = waiter.lead == .complete || waiter.lead == .longer
+      return isEmpty || isBetter && waiter.isEarly && age < Self.failoverMilliseconds
+    }
+    let awaitsPromotion: Bool = asking.contains(where: shouldBePromoted)
+    let awaitsDemotion: Bool = known.contains { shouldBePromoted($0) && now - $0.askedAt <= Self.demotionMilliseconds }
+    let awaitsOperator: Bool = isEmpty && start?.hasLostFiles == true && best != nil
+    let awaitsReplica: Bool = source != nil || awaitsPromotion || awaitsOperator
+    let isClosed: Bool = awaitsReplica || awaitsDemotion
+
+    let text: String = source == nil ? "EMPTYSTART \(waitingReason)" : "LOADING this \(reclaimText) a replica"
     if engine.settings.emptyStartText != text { engine.settings.emptyStartText = text }
-    if isClosed { answerPings(of: waiting, silence: silence, now: now) }
+    if isClosed { answerPings(of: asking, isAwaited: awaitsReplica, silence: silence, now: now) }
     let hasChanged: Bool = isClosed != (reason != nil)
     if hasChanged {
       log(.warning, isClosed ? "Clients are not served: \(waitingReason)" : "Clients are served again.")
       reason = isClosed ? waitingReason : nil
     }
-    if hasData && isMonitored { engine.gates.insert(.passedOver) } else { engine.gates.remove(.passedOver) }
-    if waiting.isEmpty, !isClosed { self.waitingReason = nil }
-    return (hasChanged, now - (emptySince ?? now) >= Self.sentinelMilliseconds ? source : nil)
+    if awaitsPromotion { engine.gates.insert(.passedOver) } else { engine.gates.remove(.passedOver) }
+    if asking.isEmpty, !isClosed { self.waitingReason = nil }
+    return (hasChanged, age >= Self.sentinelMilliseconds ? source : nil)
   }
 
   /// Sentinels consider a node down if it refuses PING. But a replica of Redis also begins with a PING, and disconnects
   /// if it is refused. So it gets one reply before it counts as silent, and can ask again.
-  private func answerPings(of waiting: [Waiter], silence: Int64, now: Int64) {
+  private func answerPings(of waiting: [Waiter], isAwaited: Bool, silence: Int64, now: Int64) {
     let due = waiting.filter { now - $0.askedAt > silence / 2 }
-    let isAwaited = waiting.contains(where: \.hasData)
     let answered = !isAwaited ? AnsweredPings.all : due.isEmpty ? .none : .first(from: Set(due.map(\.host)))
     if engine.settings.emptyStartPings != answered { engine.settings.emptyStartPings = answered }
   }
 
   // MARK: taking the data back
 
+  /// Replicas recognize the first words in the error for their PING.
+  private var reclaimText: String {
+    "primary has started \(start?.description ?? "again"), and takes its data back from"
+  }
+
   func beginReclaim(from source: ServerAddress, now: Int64) {
-    log(.warning, "This primary has started empty. It takes its data back from the replica \(source).")
+    log(
+      .warning,
+      """
+      This \(reclaimText) the replica \(source). To roll the replicas back instead, start the primary from its \
+      older files with tern-safe-start no.
+      """
+    )
     (reclaim, engine.settings.emptyStartPings) = ((source, now), .none)
   }
 
@@ -181,7 +244,6 @@ final class SafeStart: NodePart {
     let hasFailed: Bool = !upstream.awaitsData && (upstream.wasRefused || now - since > Self.reclaimTimeout)
     guard !upstream.isReplica(of: source.host, source.port) || upstream.isConnected || hasFailed else { return false }
     (reclaim, hasReclaimFailed) = (nil, !upstream.isConnected)
-    if upstream.isConnected { (emptySince, waiting) = (nil, [:]) }
     return true
   }
 }

@@ -19,6 +19,7 @@ final class StagedLoad: NodePart {
   private(set) var historyEpoch: UInt64 = 0
   private(set) var membership: QuorumMembership?
   private(set) var ancestry: Ancestry = Ancestry()
+  private(set) var formerHistories: [FormerHistory] = []
   private(set) var users: UserTable?
 
   init(_ engine: Engine, _ effects: EffectList, replid: ReplicationID?, offset: Int64, verifiesChecksum: Bool) {
@@ -102,6 +103,9 @@ final class StagedLoad: NodePart {
       }
       if name == Array("tern-history-epoch".utf8) { historyEpoch = UInt64(String(decoding: value, as: UTF8.self)) ?? 0 }
       if name == Array("tern-lineage".utf8) { ancestry = Ancestry(text: String(decoding: value, as: UTF8.self)) }
+      if name == Array(FormerHistory.fieldName.utf8) {
+        formerHistories = FormerHistory.list(from: String(decoding: value, as: UTF8.self))
+      }
       if name == Array(UserTable.fieldName.utf8) { users = UserChange.decode(value).map(UserTable.init) }
     case .selectDB(let index):
       guard index < engine.databaseCount else {

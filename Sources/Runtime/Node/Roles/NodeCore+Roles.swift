@@ -52,7 +52,7 @@ extension NodeCore {
     configuration.replicaof = ReplicationSource(.init(host: host, port: port))
     noteNewRole()
     holding.ownTail = -1 ..< -1
-    safeStart.noteNewPrimary(keepsWaiters: reclaims)
+    safeStart.noteNewPrimary(isReclaim: reclaims, changeCount: persistence.changeCount)
     updateGates()
     updateHolding()
     // This node's replicas stay connected until the new primary's data arrive.
@@ -167,7 +167,7 @@ extension NodeCore {
     case .abort(let reason): abortFailover(reason)
     case .complete:
       (failover, upstream.handover) = (nil, .none)
-      noteNewRole(isHandover: true)
+      noteNewRole()
       if let successor = upstream.primary { nameSuccessor(successor) }
       // Waiting writes now get the error of a replica.
       engine.endPause(.failover)

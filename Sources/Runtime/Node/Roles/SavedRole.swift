@@ -1,14 +1,11 @@
 package import TernEngine
 
-/// The role that a failover has given a node, where it differs from the configured one.
+/// The role that a failover or REPLICAOF has given a node, where it differs from the configured one.
 ///
-/// Sentinels send CONFIG REWRITE, so that redis-server restarts in its new role. A node that cannot rewrite a
-/// configuration file saves this instead. Otherwise a former primary would take writes again after a restart, and a
-/// promoted replica would give up its own.
+/// redis-server restarts in its new role only after a CONFIG REWRITE. This is saved at every change. Otherwise a former
+/// primary would take writes again after a restart, and a promoted replica would give up its own.
 ///
-/// `RoleSaving` decides when the role is saved. The file exists only while the role differs from the configured role,
-/// and the log says so at each start. CONFIG REWRITE still answers with an error, because it saves no other settings
-/// there.
+/// The file exists only while the role differs from the configured role, and the log says so at each start.
 package struct SavedRole: Hashable, Sendable {
   /// The `replicaof` that this overrides; nil for a primary.
   package let configured: ServerAddress?
@@ -60,14 +57,4 @@ package struct SavedRole: Hashable, Sendable {
     }
     return ServerAddress(host: words[1], port: Int(port))
   }
-}
-
-/// When a node saves its role.
-package enum RoleSaving: Sendable {
-  /// The members of a cluster agree on their roles at each start.
-  case never
-  /// tern-server forgets a plain REPLICAOF, as redis-server does. It saves what sentinels have ordered.
-  case forSentinels
-  /// An embedded node has no other way to keep a role.
-  case always
 }

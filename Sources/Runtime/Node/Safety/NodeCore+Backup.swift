@@ -86,6 +86,7 @@ extension NodeCore {
     quorum?.adopt(Ancestry())
     backup.forgetMarks()
     if persistence.loaded.position.take() != nil { renewHistory() }
+    noteRestore()
     // So that the first files say which part of the backup they have.
     if quorum == nil, !configuration.backup.directory.isEmpty { startLogging() }
   }

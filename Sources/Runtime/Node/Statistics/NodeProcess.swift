@@ -7,7 +7,7 @@ package struct NodeProcess {
   package internal(set) var ports: ListeningPorts
   /// Nothing else runs in the process, so DEBUG may end it.
   package var isDedicated = false
-  package internal(set) var roleSaving: RoleSaving = .never
+  var roleSaves: RoleSaves = RoleSaves()
   /// Looks up the files and folders that a configuration names.
   package var environment = ConfigurationEnvironment()
   package var cpu = CPUUsage()

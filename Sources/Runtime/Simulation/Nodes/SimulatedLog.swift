@@ -47,6 +47,7 @@ final class SimulatedLog {
     } else {
       let (scan, database): (AOFLogScan, Int) = try replay(core, upTo: .max, now)
       if let id = scan.replicationID {
+        core.noteFormerIDs(scan.formerIDs)
         core.adoptLoggedHistory(
           epoch: scan.historyEpoch, id: id, start: scan.start, offset: scan.offset, streamDatabase: database)
         store.index?.adopt(scan.increments)

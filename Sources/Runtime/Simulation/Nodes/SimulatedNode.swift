@@ -195,6 +195,7 @@ package final class SimulatedNode: SimulatedProcess {
       return
     }
     disk.provedGood()
+    core.noteStart()
     core.followConfiguredPrimary(now: now)
     world.startTimer(host, token: 0, after: 100)
     settle()
