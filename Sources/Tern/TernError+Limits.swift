@@ -6,7 +6,7 @@ extension TernError {
   private static let limitPhrases: [String] = [
     "' is longer than \(DocumentLayout.documentBytesMax) bytes", "' is longer than \(IDFormat.bytesMax - 1) bytes",
     " bytes of indexed values, with ", "has more than \(RecordJSON.depthMax) levels of nesting",
-    "bytes is too large: this member now takes", CommandError.stringTooLong.line,
+    "bytes is too large: this ", CommandError.stringTooLong.line,
     "ERR Elements are too large to be stored",
     "ERR the document would be ", "The document has more than ",
   ]

@@ -403,9 +403,7 @@ extension SimulatedCluster {
     defer { isInClosure = false }
     let value: Value
     do {
-      let growth: GrowthGuard? = GrowthGuard(core.engine)
       value = try body(core)
-      if !core.engine.keepsHostChanges { try growth?.check() }
     } catch {
       core.rollBackTransaction()
       throw (error as? CommandError).map { TernError(line: $0.line) } ?? error

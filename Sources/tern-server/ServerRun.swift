@@ -54,7 +54,8 @@ final class ServerRun: @unchecked Sendable {
     let ignored: [String] = configuration.ignoredDirectivesSet + configuration.ignoredModuleSettings
     if !ignored.isEmpty { say(.notice, role, "Directives without effect here: \(ignored.joined(separator: " "))") }
     for warning in UnreadVariables.warnings(for: configuration) { say(.warning, role, warning) }
-    if let advice = ControlGroupMemory.current()?.advice(maxmemory: configuration.maxmemory) {
+    if let limit: String = host.withCore({ $0.memoryLimit.explanation }) { say(.notice, role, limit) }
+    if let stated = configuration.maxmemory, let advice = ControlGroupMemory.current()?.advice(maxmemory: stated) {
       say(.warning, role, advice)
     }
     progress?.begin { host.withCore { $0.loading?.progress } }

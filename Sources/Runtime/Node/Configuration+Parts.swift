@@ -4,7 +4,7 @@ internal import TernReplication
 
 /// The settings of the engine and of the machines, as the directives give them.
 extension Configuration {
-  func apply(to engine: Engine, isReplica: Bool, offersQuorum: Bool) {
+  func apply(to engine: Engine, memoryLimit: MemoryLimit, isReplica: Bool, offersQuorum: Bool) {
     var settings = engine.settings
     settings.secretDirectives = Directive.sensitiveNames
     // Entries store the lengths of keys and values in 32 bits.
@@ -17,7 +17,7 @@ extension Configuration {
     settings.idempotence = StreamIdempotence(seconds: streamIdmpDuration, messagesMax: streamIdmpMaxsize)
     settings.notifications = KeyspaceNotifications(notifyKeyspaceEvents)
     settings.debugCommand = ProtectedAction(enableDebugCommand)
-    settings.memory = memorySettings(isReplica: isReplica)
+    settings.memory = memorySettings(limit: memoryLimit, isReplica: isReplica)
     settings.trackingKeysMax = trackingTableMaxKeys
     settings.latencyPercentiles = latencyTrackingInfoPercentiles.values
     settings.encodingLimits = encodingLimits
@@ -57,16 +57,18 @@ extension Configuration {
   }
 
   /// The memory limits. They depend on the role, since a replica leaves eviction to its primary.
-  func memorySettings(isReplica: Bool) -> MemorySettings {
+  func memorySettings(limit: MemoryLimit, isReplica: Bool) -> MemorySettings {
     var memory = MemorySettings()
-    memory.bytesMax = Int(clamping: maxmemory)
+    memory.bytesMax = limit.bytes
+    memory.isDerived = limit.isDerived
+    memory.refusal = limit.refusal
     memory.policy = EvictionPolicy(maxmemoryPolicy)
     memory.samples = maxmemorySamples
     memory.tenacity = maxmemoryEvictionTenacity
     memory.lfuLogFactor = lfuLogFactor
     memory.lfuDecayMinutes = lfuDecayTime
     memory.evictsLazily = lazyfreeLazyEviction
-    memory.isIgnored = isReplica && (replicaIgnoreMaxmemory || ternDurability == .quorum)
+    memory.isIgnored = isReplica && (replicaIgnoreMaxmemory || limit.isDerived || ternDurability == .quorum)
     memory.clientsBytesMax = clientMemoryMax
     memory.backlogBytes = replBacklogSize
     return memory
@@ -95,7 +97,8 @@ extension Configuration {
 
   /// `maxmemory-clients` in bytes, or 0 for no limit. A percentage refers to `maxmemory`.
   package var clientMemoryMax: Int {
-    let percentage = maxmemory.multipliedReportingOverflow(by: UInt64(maxmemoryClients.magnitude)).partialValue / 100
+    let stated: UInt64 = maxmemory ?? 0
+    let percentage = stated.multipliedReportingOverflow(by: UInt64(maxmemoryClients.magnitude)).partialValue / 100
     let bytes = maxmemoryClients >= 0 ? maxmemoryClients : Int(clamping: percentage)
     // As in Redis: with a lower limit, no client could correct the setting.
     return bytes > 0 ? max(bytes, 128 << 10) : 0

@@ -1,4 +1,5 @@
 internal import TernEngine
+internal import TernQuorum
 
 /// Periodic work without a deadline.
 final class Housekeeping: NodePart {
@@ -16,6 +17,14 @@ final class Housekeeping: NodePart {
   private(set) var rates = ActivityRates()
   private(set) var capacity = Capacity()
   var writerWaits: WriterWaits = WriterWaits()
+  /// The bytes of data that this process can afford; nil if the size of its memory is unknown.
+  private(set) var affordableBytes: Int?
+  private var voterMemory: VoterMemory = VoterMemory()
+  private var limitsWrites: Bool = false
+  /// The resident bytes of the heap when the process was last measured.
+  private var heapBytesAtTick: Int = 0
+  /// The end of the log at which the node checks whether writers must wait, if no tick comes first.
+  var nextReviewOffset: Int64 = .max
 
   /// Called at each tick.
   func tidyKeyspace(effort: Int, isMemoryShort: Bool, now: Int64) {
@@ -100,14 +109,41 @@ final class Housekeeping: NodePart {
   }
 
   /// At most once a minute, since such pauses come in series.
-  func warnOfWaitingWriters(for reason: MemoryBudget.Reason, steadyTime: Int64) {
+  ///
+  /// - Parameter lag: the bytes of log that await the append-only file
+  func warnOfWaitingWriters(for reason: MemoryBudget.Reason, lag: Int, steadyTime: Int64) {
     guard steadyTime >= nextMemoryWarning else { return }
     nextMemoryWarning = steadyTime + 60_000
+    guard reason != .slowDisk else {
+      return log(
+        .warning,
+        "The disk takes less than is written: \(lag) bytes wait for the append only file, and so do writers now.")
+    }
     log(.warning, "This member makes writers wait, since \(reason.explanation). Give the members more memory.")
   }
 
+  /// The limit that applies unless `maxmemory` is stated.
+  var derivedLimit: MemoryLimit {
+    guard let voter = voterMemory.smallest, voter.bytes < affordableBytes ?? .max else {
+      return MemoryLimit(bytes: affordableBytes ?? 0, source: .machine)
+    }
+    return MemoryLimit(bytes: max(voter.bytes, MemoryLimit.derivedBytesMin), source: .voter(voter.name))
+  }
+
+  var heapGrowthSinceTick: Int { max(0, engine.usedBytes + engine.sparedBytes - heapBytesAtTick) }
+
+  func deriveLimit(from process: ProcessMemory, coordinator: Coordinator?, isEmbedded: Bool) {
+    heapBytesAtTick = engine.usedBytes + engine.sparedBytes
+    let ownBytes: Int = engine.usedMemory + engine.sparedBytes
+    affordableBytes = MemoryLimit.affordableBytes(in: process, ownBytes: ownBytes, isEmbedded: isEmbedded)
+    if let coordinator { voterMemory.update(from: coordinator) }
+  }
+
   func limitWrites(to budget: MemoryBudget) {
-    if let room: Int = budget.writeRoomBytes { engine.memory.writeLimit = WriteLimit(freeBytes: room) }
+    guard limitsWrites || budget.writeRoomBytes != nil else { return }
+    limitsWrites = budget.writeRoomBytes != nil
+    engine.memory.writeLimit = budget.writeLimit
+    engine.scripting.settings.roomBytes = budget.scriptRoomBytes.map { $0 + engine.memory.scripts.total } ?? .max
   }
 
   /// Ten times a second.
@@ -119,7 +155,7 @@ final class Housekeeping: NodePart {
       busyNanoseconds: process.cpu.eventLoop.busyNanoseconds / Int64(configuration.ioThreads), now: now)
     capacity.note(.init(engine.table), now: now)
     for warning in capacity.warnings(
-      isCache: configuration.maxmemory > 0 && configuration.maxmemoryPolicy != .noeviction)
+      isCache: budget.sample.account.maxmemory > 0 && configuration.maxmemoryPolicy != .noeviction)
     {
       log(.warning, warning)
     }

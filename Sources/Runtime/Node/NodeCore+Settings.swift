@@ -7,7 +7,7 @@ internal import TernReplication
 extension NodeCore {
   /// Copies every setting to the component that uses it. Called at the start and after CONFIG SET.
   func applySettings() {
-    configuration.apply(to: engine, isReplica: isReplica, offersQuorum: quorum != nil)
+    configuration.apply(to: engine, memoryLimit: memoryLimit, isReplica: isReplica, offersQuorum: quorum != nil)
     engine.derived.checks.enforceRules(configuration.ternRecordRules, in: engine)
     (holding.limits, clientLimit.clientsMax) = (configuration.clientOutputBufferLimits, configuration.maxclients)
     persistence.stopsWritesOnError = configuration.stopWritesOnBgsaveError
@@ -80,8 +80,7 @@ extension NodeCore {
     let role = isReplica ? "slave" : "master"
     if engine.settings.role != role {
       engine.settings.role = role
-      let memory: MemorySettings = configuration.memorySettings(isReplica: isReplica)
-      if engine.settings.memory != memory { engine.settings.memory = memory }
+      applyMemoryLimit()
     }
     let address = upstream.primary
     if engine.settings.primary != address { engine.settings.primary = address }

@@ -287,7 +287,8 @@ package final class NodeCore {
     if program.feeds.isUsed { program.feeds.wakeAll() }
     if !program.positions.wakes.isEmpty { program.positions.wakeAll() }
     checkBackpressure()
-    if aof.isFollowing && engine.log.endOffset - aof.cursor > aof.lagBytesMax || quorum != nil && writesTooFast {
+    let isDiskBehind: Bool = aof.isFollowing && engine.log.endOffset - aof.cursor > aof.lagBytesMax
+    if isDiskBehind || engine.log.endOffset > housekeeping.nextReviewOffset || quorum != nil && writesTooFast {
       reviewWriters()
     }
     if backup.isOn { markForBackup() }

@@ -139,8 +139,9 @@ package struct Configuration: Sendable {
   package var clientOutputBufferLimits = OutputBufferLimits()
   package var clientQueryBufferLimit = 1 << 30
   package var protoMaxBulkLen = 512 << 20
-  /// Bytes; zero is no limit. The same applies to `maxmemoryClients`, where −n is n per cent of `maxmemory`.
-  package var maxmemory: UInt64 = 0
+  /// Bytes; zero is no limit. nil if it is not stated: the node then derives a limit from the size of its memory.
+  package var maxmemory: UInt64?
+  /// Bytes; zero is no limit, and −n is n per cent of a stated `maxmemory`.
   package var maxmemoryClients = 0
   package var maxmemoryPolicy = MaxmemoryPolicy.noeviction
   package var maxmemorySamples = 5

@@ -107,6 +107,25 @@ extension Directive {
     return integer(name, accessor, IntegerRule(range: range, notation: notation), aliases, traits, isIgnored: false)
   }
 
+  /// A number whose omission means something else than 0. CONFIG GET shows 0 for both, as Redis does. CONFIG REWRITE
+  /// writes a stated 0, and no line for an omitted value.
+  static func optionalInteger(
+    _ name: String, _ path: any SettingPath<UInt64?>, _ range: ClosedRange<Int128>, in notation: IntegerRule.Notation
+  ) -> Directive {
+    let accessor: Accessor<UInt64?> = Accessor(path)
+    let rule = IntegerRule(range: range, notation: notation)
+    return Directive(
+      name: name, aliases: [], kind: .integer(rule), traits: [], isIgnored: false,
+      assign: { (configuration, arguments, _) throws(ConfigurationReason) in
+        accessor.set(&configuration, UInt64(clamping: try rule.parse(try only(arguments))))
+      },
+      value: { Array(rule.text(Int128(accessor.get($0) ?? 0)).utf8) },
+      lines: { configuration in
+        guard let value: UInt64 = accessor.get(configuration) else { return [] }
+        return [RewriteLine("\(name) \(rule.rewriteText(Int128(value)))", isForced: true)]
+      })
+  }
+
   static func ignoredInteger(
     _ name: String, default fallback: Int128, _ range: ClosedRange<Int128>,
     in notation: IntegerRule.Notation = .decimal,

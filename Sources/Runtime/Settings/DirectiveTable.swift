@@ -122,7 +122,7 @@ extension Directive {
     .special("client-output-buffer-limit", \.clientOutputBufferLimits, .multipleArguments),
     .integer("client-query-buffer-limit", \.clientQueryBufferLimit, 1 << 20...Int128(Int64.max), in: .memory),
     .integer("proto-max-bulk-len", \.protoMaxBulkLen, 1 << 20...Int128(Int64.max), in: .memory),
-    .integer("maxmemory", \.maxmemory, 0...Int128(UInt64.max), in: .memory),
+    .optionalInteger("maxmemory", \.maxmemory, 0...Int128(UInt64.max), in: .memory),
     .integer("maxmemory-clients", \.maxmemoryClients, -100...Int128(Int64.max), in: .memoryOrPercent),
     .choice("maxmemory-policy", \.maxmemoryPolicy),
     .integer("maxmemory-samples", \.maxmemorySamples, positive32),

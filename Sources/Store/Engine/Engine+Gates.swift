@@ -28,7 +28,7 @@ extension Engine {
     if gates.contains(.moved), let error = movedError(call, flags) { return error }
     let writes = flags.contains(.write)
     if isOutOfMemory(), flags.contains(.denyOOM) && call.command.pointee.custom == nil || growsLongQueue(call) {
-      return .outOfMemory
+      return settings.memory.refusal
     }
     if gates.contains(.diskError), !gates.contains(.readOnlyReplica), writes || call.command.pointee.fullName == "ping"
     {
@@ -128,7 +128,7 @@ extension Engine {
     if let relocation { return relocation.error(slot: 0) }
     guard writes else { return nil }
     if gates.contains(.readOnlyReplica) { return CommandError("READONLY You can't write against a read only replica.") }
-    if gates.contains(.outOfMemory), relieveMemory() == .failed, needsMemory { return .outOfMemory }
+    if gates.contains(.outOfMemory), relieveMemory() == .failed, needsMemory { return settings.memory.refusal }
     if gates.contains(.diskError) { return CommandError(diskErrorText) }
     if gates.contains(.tooFewReplicas) { return CommandError("NOREPLICAS Not enough good replicas to write.") }
     if gates.contains(.noLease), !awaitsQuorum {

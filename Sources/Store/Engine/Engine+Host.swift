@@ -29,6 +29,7 @@ extension Engine {
         throw CommandError("READONLY '\(record.pointee.fullName)' writes; this is a read")
       }
       if let error: CommandError = memory.writeLimit.refusal(of: arguments.reduce(0) { $0 &+ $1.count }) { throw error }
+      try GrowthGuard(self).checkProgress()
       if record.pointee.flags.contains([.ofScripting, .write]) { willChangeLibraries() } else { willChange() }
     }
     let session = self.hostSession

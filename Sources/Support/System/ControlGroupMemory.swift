@@ -89,15 +89,15 @@ package struct ControlGroupMemory: Hashable, Sendable {
   /// Advice for an administrator, as a line for the log; nil if all is well.
   ///
   /// - Parameters:
-  ///   - maxmemory: in bytes; 0: no limit
+  ///   - maxmemory: as stated, in bytes; 0: no limit
   ///   - systemBytes: the machine's memory
   package func advice(maxmemory: UInt64, systemBytes: Int = Machine.physicalBytes) -> String? {
     guard limit < systemBytes, maxmemory == 0 || maxmemory > limit else { return nil }
-    let problem = maxmemory == 0 ? "maxmemory is not set" : "maxmemory is \(maxmemory >> 20)mb"
+    let problem = maxmemory == 0 ? "maxmemory is 0" : "maxmemory is \(maxmemory >> 20)mb"
     return """
       WARNING \(problem), but this container or service may use \(limit >> 20)mb of memory. \
-      The kernel ends a server that needs more. Set 'maxmemory \((limit >> 20) * 3 / 4)mb', for example, and a \
-      maxmemory-policy.
+      The kernel ends a server that needs more. Remove maxmemory, or set 'maxmemory \((limit >> 20) * 2 / 3)mb', for \
+      example.
       """
   }
 }

@@ -97,19 +97,13 @@ extension Node {
     }
   }
 
-  /// Throws the refusal, unless memory is full and the transaction needs no more.
+  /// Throws the refusal, unless memory is full. The transaction then runs, and its commit fails if it has added data.
   @inline(never)
   private func enter<Value>(despite failure: CommandError, at site: CallSite?, _ body: (Engine) throws -> Value) throws
     -> Value
   {
-    guard failure == .outOfMemory else { throw refusal(failure) }
-    return try enter(host.core, host.core.engine, writes: true, isUndoable: true, needsMemory: false, at: site) {
-      engine in
-      let growth: GrowthGuard? = GrowthGuard(engine)
-      let value: Value = try body(engine)
-      try growth?.check()
-      return value
-    }
+    guard failure.code == "OOM" else { throw refusal(failure) }
+    return try enter(host.core, host.core.engine, writes: true, isUndoable: true, needsMemory: false, at: site, body)
   }
 
   /// Turns a refusal because this node does not lead into an error that names the leader.

@@ -45,6 +45,9 @@ extension Node {
     public let isStrictlyReady: Bool
     /// The report as lines of text: the overall result first, and then one line for each finding.
     public let lines: [String]
+    /// The bytes that the data may take: `maxmemory`, or else the limit that the node has derived from the size of its
+    /// memory. It is nil without a limit, and while the state is unknown. See <doc:Sizing>.
+    public let memoryLimit: Int?
   }
 
   /// The instances of the cluster as this node sees them, voters first. The array is empty unless the node is in a
@@ -118,12 +121,13 @@ extension Node.Member {
 extension Node.Health {
   fileprivate static let busy: Node.Health = Node.Health(
     tolerance: nil, isReady: false, isStrictlyReady: false,
-    lines: ["UNKNOWN: this node is busy with a long script or closure."])
+    lines: ["UNKNOWN: this node is busy with a long script or closure."], memoryLimit: nil)
 
   package init(of core: NodeCore) {
     self.init(
       tolerance: core.clusterReport?.tolerance, isReady: core.status.unreadiness == nil,
-      isStrictlyReady: core.status.unreadiness(isStrict: true) == nil, lines: core.status.diagnosis)
+      isStrictlyReady: core.status.unreadiness(isStrict: true) == nil, lines: core.status.diagnosis,
+      memoryLimit: core.memoryLimit.bytes > 0 ? core.memoryLimit.bytes : nil)
   }
 }
 

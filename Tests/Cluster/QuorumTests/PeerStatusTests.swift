@@ -30,6 +30,7 @@ import Testing
     status.outlook.commands = "SHOP.A SHOP.B"
     status.outlook.settings = "maxmemory=100 users=#ab"
     status.outlook.exceedsLimit = true
+    status.outlook.dataBytesMax = 1 << 40
     status.outlook.outsideDigest = .max
     status.outlook.caution = "uses much memory"
     status.lockout = Lockout(runs: ["own", "other"], reason: "WRONGPASS invalid password")

@@ -117,7 +117,9 @@ def main() -> None:
         network.enter("control")
         pathlib.Path(group, "memory.max").write_text(str(LIMIT))
         pathlib.Path(group, "memory.current").write_text(str(LIMIT * 3 // 4))
-        cluster = Cluster(server, network=network, nodes=NODES, lines=["tern-backup-dir " + backup, "save-rate-limit 40mb"])
+        # The data exceed the limit that the members would derive.
+        lines = ["tern-backup-dir " + backup, "save-rate-limit 40mb", "maxmemory 0"]
+        cluster = Cluster(server, network=network, nodes=NODES, lines=lines)
         # `ip netns exec` gives the process mounts of its own.
         cluster.prefix = lambda: ["sh", "-c", 'mount --bind "$0" /sys/fs/cgroup && exec "$@"', group]
         with cluster:

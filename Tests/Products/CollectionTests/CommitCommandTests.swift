@@ -211,13 +211,13 @@ extension TestClient {
   }
 
   @Test func `a worker empties the queue that has filled the memory, and synchronous calls can delete`() async throws {
-    let node = try runningNode(Node.Configuration(text: "maxmemory 8mb"))
+    let node = try runningNode(Node.Configuration(text: "maxmemory 4mb"))
     defer { node.stop() }
     for key in ["a", "b"] { try node.set(key, 1) }
     let letters = Services(node).jobs(Letter.self)
-    #expect(
-      await failure { while true { try await letters.enqueue(Letter(text: String(repeating: "x", count: 500_000))) } }
-        .contains("OOM"))
+    // A larger job would be undone when it crosses the limit, and leave room for small writes.
+    let letter = Letter(text: String(repeating: "x", count: 50_000))
+    #expect(await failure { while true { try await letters.enqueue(letter) } }.contains("OOM"))
     #expect(try node.delete("a") && node.write { $0.delete("b") })
     #expect(await failure { try node.write { try $0.set("c", 1) } }.contains("OOM"))
     let worker = Task { try await letters.worker { _, _ in }.run() }

@@ -12,8 +12,13 @@ import Testing
   @Test func `the rest of a refused value is not taken for a TLS handshake`() throws {
     let node = try runningNode(Node.Configuration(port: 0))
     defer { node.stop() }
-    node.host.withCore { $0.engine.memory.writeLimit = WriteLimit(freeBytes: 0) }
     let client = try TestClient(port: try #require(node.port))
+    // Otherwise the next tick would replace the limit.
+    try client.expectOK("CONFIG", "SET", "maxmemory", "0")
+    node.host.withCore {
+      $0.reviewMemoryLimits()
+      $0.engine.memory.writeLimit = WriteLimit(freeBytes: 0)
+    }
     #expect(
       try client.command("SET", "k", String(repeating: "\u{16}", count: 2_000_000)).text?.hasPrefix("OOM a request")
         == true)

@@ -97,9 +97,8 @@ import Testing
       group.advice(maxmemory: UInt64(megabytes * Self.mb), systemBytes: 8192 * Self.mb)
     }
     #expect(advice(384) == nil && advice(512) == nil)
-    #expect(
-      try #require(advice(0)).contains("maxmemory is not set, but this container or service may use 512mb of memory"))
-    #expect(try #require(advice(0)).contains("'maxmemory 384mb'"))
+    #expect(try #require(advice(0)).contains("maxmemory is 0, but this container or service may use 512mb of memory"))
+    #expect(try #require(advice(0)).contains("'maxmemory 341mb'"))
     #expect(try #require(advice(1024)).contains("maxmemory is 1024mb"))
     // A limit above the machine's memory changes nothing.
     #expect(group.advice(maxmemory: 0, systemBytes: 256 * Self.mb) == nil)

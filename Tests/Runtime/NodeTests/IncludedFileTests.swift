@@ -36,6 +36,14 @@ import Testing
     return next
   }
 
+  @Test(arguments: ["", "include more.conf\n"]) func `an omitted maxmemory stays omitted, and a stated 0 stays stated`(
+    main: String
+  ) throws {
+    #expect(try nextStart(main, included: "", []).maxmemory == nil)
+    #expect(try nextStart(main + "maxmemory 0\n", included: "", []).maxmemory == 0)
+    #expect(try nextStart(main, included: "", [["CONFIG", "SET", "maxmemory", "0"]]).maxmemory == 0)
+  }
+
   @Test func `an included user is not repeated`() throws {
     #expect(try nextStart("include more.conf\n", included: "user app on >p ~* +@all\n", []).users.count == 1)
   }

@@ -31,6 +31,7 @@ import Testing
       }.wait
     }
     #expect(wait(percent + 1, bytes + 1) == reason)
+    #expect(wait(percent + 1, bytes + 1, .primary) == (reason == .writeRate ? nil : reason))
     for other in [wait(percent, bytes + 1), wait(120, bytes), wait(99, 999, .follower), wait(99, 999, .single)] {
       #expect(other == nil)
     }

@@ -30,6 +30,7 @@ extension PeerStatus {
     if let host = instance.host { words.append("host=\(host)") }
     if let defect = state.defect { words.append("defect=\(defect)") }
     if instance.copiesMin > 1 { words.append("copies=\(instance.copiesMin)") }
+    if let bytes = outlook.dataBytesMax { words.append("memory=\(bytes)") }
     if let caution = outlook.caution { words.append("caution=\(caution)") }
     if let collections = outlook.collections { words.append("collections=" + collections) }
     if let commands = outlook.commands { words.append("commands=" + commands) }
@@ -108,6 +109,7 @@ extension PeerStatus {
     state.refusesWrites = flags.contains("refusing")
     instance.keepsData = !flags.contains("volatile")
     instance.copiesMin = integer("copies", 1...Int.max) ?? 1
+    outlook.dataBytesMax = integer("memory", 1...Int.max)
     outlook.settings = text("settings") ?? ""
     outlook.collections = text("collections")
     outlook.commands = text("commands")

@@ -74,6 +74,8 @@ package struct Outlook: Hashable, Sendable {
   package var settings: String = ""
   /// It has more data than its `maxmemory` allows.
   package var exceedsLimit: Bool = false
+  /// The bytes of data that its memory can hold; nil if it has no limit, or does not say.
+  package var dataBytesMax: Int?
   /// It has no memory for more writes until its save has ended.
   package var hasSavePressure: Bool = false
   /// It leads, and cannot write its backup. An earlier release says so only in `caution`.
@@ -175,6 +177,7 @@ struct PeerStatus: Hashable, Sendable {
     news.sequence = 0
     news.uptime = 0
     news.sought = []
+    news.outlook.dataBytesMax = nil
     news.isNewcomer = false
     news.state.report.keys = 0
     news.state.report.knowsCommit = false

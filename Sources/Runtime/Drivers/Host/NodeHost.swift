@@ -100,8 +100,9 @@ package final class NodeHost: @unchecked Sendable {
     engine = .passUnretained(core.engine)
     core.process.environment = options.environment
     core.process.isDedicated = options.isServerProcess
-    // For an INFO before the first tick.
+    // For an INFO or a write before the first tick.
     core.process.memory = ProcessUsage.current().memory
+    core.reviewMemoryLimits()
     core.engine.secret = SystemRandomNumberGenerator()
     limits = ConnectionLimits(configuration)
     security = options.encryption.shared ?? HostSecurity(options.tls, isAlwaysNeeded: options.choosesTLSPort)

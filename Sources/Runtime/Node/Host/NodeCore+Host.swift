@@ -41,9 +41,9 @@ extension NodeCore {
     return nil
   }
 
-  /// - Throws: the reason why everything was undone, such as a script that had to be rolled back.
+  /// - Throws: the reason why everything was undone, such as a script that had to be rolled back, or full memory.
   package func commitTransaction(awaitsQuorum: Bool = false) throws(CommandError) {
-    if let failure = engine.hostTransactionFailure {
+    if let failure = engine.hostTransactionFailure ?? GrowthGuard(engine).refusalOfCommit {
       rollBackTransaction()
       throw failure
     }

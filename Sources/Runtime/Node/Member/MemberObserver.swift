@@ -56,7 +56,7 @@ struct MemberObserver {
       if engine.gates.contains(.diskError) {
         Defect(text: "has a disk that fails. Its log says why", refusesWrites: true)
       } else if isFull {
-        Defect(text: "is out of memory. Delete keys, or raise maxmemory", refusesWrites: true)
+        Defect(text: "is out of memory. \(node.memoryLimit.remedy)", refusesWrites: true)
       } else if engine.gates.contains(.tooFewReplicas), node.quorum?.isIsolated != true {
         Defect(text: "has fewer followers than min-replicas-to-write", refusesWrites: true)
       } else if engine.gates.contains(.paused), engine.pause.isOn(.client) {

@@ -1,3 +1,4 @@
+internal import TernEngine
 internal import TernQuorum
 
 /// Decides what a node can afford with its current memory, and whether writers must wait. Every answer is a pure
@@ -7,6 +8,8 @@ internal import TernQuorum
 /// of its control group. All members apply the same writes, so they would reach the limit together. `maxmemory` bounds
 /// only the data. This type bounds the rest: old values that snapshots keep alive, log that a reader has not consumed
 /// yet, and requests in transit.
+///
+/// A primary outside a quorum makes its writers wait as a leader does.
 ///
 /// The fractions in this table are fractions of the limit:
 ///
@@ -45,8 +48,8 @@ package struct MemoryBudget: Sendable {
     case followerSave = "memory_follower"
     /// The leader is nearly full, and has already logged as many bytes as it may during this tick.
     case writeRate = "memory_write_rate"
-    /// The log that awaits the append-only file has exceeded its fixed limit, however much memory is free. Redis needs
-    /// no such limit, because it writes to the file before it replies.
+    /// The log that awaits the append-only file has exceeded `unwrittenBytesMax`, however much memory is free. Redis
+    /// needs no such limit, because it writes to the file before it replies.
     case slowDisk = "slow_disk"
   }
 
@@ -82,7 +85,7 @@ package struct MemoryBudget: Sendable {
     let hasWorkToAwait: Bool =
       sample.isSaving || sample.servesFullSync || sample.hasFullFollower || sample.unwrittenBytes > 0
       || sample.loggedBytes > 0
-    invariant(!waitsForMemory || sample.role == .leader, "only a leader makes writers wait for memory")
+    invariant(!waitsForMemory || takesWrites, "only a leader or a primary makes writers wait for memory")
     invariant(
       !waitsForMemory || isShort || wait == .followerSave, "writers wait only for a member that is short of memory")
     invariant(hasWorkToAwait || wait == nil && !holdsStream, "fullness alone stops neither writers nor the stream")
@@ -108,13 +111,14 @@ package struct MemoryBudget: Sendable {
   }
 
   var isShort: Bool { Self.isShort(sample.process) }
-  private var isShortMember: Bool { isShort && sample.role != .single }
+  private var savesMemory: Bool { isShort && sample.role != .single }
+  private var takesWrites: Bool { sample.role == .leader || sample.role == .primary }
 
-  /// Whether this node is a member of a quorum and uses more than `nearlyFullPercent` of the limit.
+  /// Whether this node has a role that reacts to short memory, and uses more than `nearlyFullPercent` of the limit.
   ///
   /// - Parameter reusable: The bytes that do not count as used, because the heap can reuse them for new data.
   private func isNearlyFull(reusable: Int = 0) -> Bool {
-    isShortMember && charged - reusable > limit / 100 * Self.nearlyFullPercent
+    savesMemory && charged - reusable > limit / 100 * Self.nearlyFullPercent
   }
 
   /// Returns `bytes` as a percentage of the limit, or 0 if the limit is unknown.
@@ -126,17 +130,22 @@ package struct MemoryBudget: Sendable {
   var wait: Reason? { Reason.allCases.first(where: applies) }
 
   private func applies(_ reason: Reason) -> Bool {
-    let leads: Bool = sample.role == .leader
-    return switch reason {
-    case .fullSync: leads && fullSyncOverfills
-    case .save: leads && saveOverfills
-    case .unwrittenLog: leads && logOverfills
-    case .followerSave: leads && heedsFullFollower
+    switch reason {
+    case .fullSync: takesWrites && fullSyncOverfills
+    case .save: takesWrites && saveOverfills
+    case .unwrittenLog: takesWrites && logOverfills
+    case .followerSave: takesWrites && heedsFullFollower
     case .writeRate: writesTooFast
     // Once writers wait, they go on waiting until the unwritten log has shrunk to half of its limit.
-    case .slowDisk: sample.unwrittenBytes > sample.unwrittenBytesMax / (sample.areWritersWaiting ? 2 : 1)
+    case .slowDisk: sample.unwrittenBytes > unwrittenBytesMax / (sample.areWritersWaiting ? 2 : 1)
     }
   }
+
+  /// The bytes of log that may await the append-only file. In a small container, the fixed limit would not fit.
+  private var unwrittenBytesMax: Int { min(sample.unwrittenBytesMax, takesWrites ? max(8 << 20, share(32)) : .max) }
+
+  /// The bytes of log after which the node checks its writers again, without waiting for the next tick.
+  var reviewStepBytes: Int? { limit > 0 && takesWrites ? max(1 << 20, stepBytes) : nil }
 
   /// Whether the node has enough memory for the old values that its snapshots keep alive. When this is false, writers
   /// wait until a member's full sync has ended, the full syncs of other replicas are cancelled, and the backup
@@ -167,8 +176,19 @@ package struct MemoryBudget: Sendable {
   var loggedBytesMax: Int { sample.role == .leader && isNearlyFull() ? stepBytes / 2 : .max }
   var writesTooFast: Bool { sample.loggedBytes > loggedBytesMax }
   /// The free memory in bytes, into which all copies of a single write must fit. It is nil, which means no restriction,
-  /// if the limit is unknown or the node is not a member of a quorum.
+  /// if the limit is unknown or the node's role is `single`.
   var writeRoomBytes: Int? { limit > 0 && sample.role != .single ? limit - estimate : nil }
+
+  var writeLimit: WriteLimit {
+    guard let room: Int = writeRoomBytes else { return WriteLimit() }
+    var writeLimit = WriteLimit(freeBytes: room)
+    // An eighth stays free for all that the engine does not count.
+    writeLimit.limitHeap(usedBytes: sample.account.heapBytes, roomBytes: room - limit / 8)
+    return writeLimit
+  }
+
+  /// The bytes by which the values of a running script may increase the memory, or nil for no restriction.
+  var scriptRoomBytes: Int? { writeRoomBytes.map { max(16 << 20, $0 / 3) } }
 
   // MARK: a follower
 
@@ -177,7 +197,7 @@ package struct MemoryBudget: Sendable {
   var asksWritersToWait: Bool { saveOverfills && !sample.isBehind }
 
   /// Whether this follower must stop applying its leader's replication stream for now, to avoid running out of memory.
-  var holdsStream: Bool { logOverfills || isShortMember && mustPauseCatchingUp }
+  var holdsStream: Bool { logOverfills || savesMemory && mustPauseCatchingUp }
 
   /// Whether this follower is behind, and either waits for its save or has applied its share of log for this tick.
   private var mustPauseCatchingUp: Bool { sample.isBehind && (saveOverfills || sample.loggedBytes > stepBytes) }
@@ -220,8 +240,8 @@ package struct MemoryBudget: Sendable {
 
   // MARK: findings of the doctor and the console
 
-  /// The bytes in use, and the bound that they count against: `maxmemory` if it is set, and otherwise the memory limit
-  /// of the process.
+  /// The bytes in use, and the bound that they count against: the `MemoryLimit` if there is one, and otherwise the
+  /// memory limit of the process.
   var capacity: (used: Int, limit: Int) { maxmemory > 0 ? (sample.account.usedBytes, maxmemory) : (charged, limit) }
   var exceedsMaxmemory: Bool { maxmemory > 0 && sample.account.dataBytes > maxmemory }
   /// Whether too little memory is spare: the data exceed `safePercent` of the limit, or the process exceeds
@@ -229,9 +249,9 @@ package struct MemoryBudget: Sendable {
   var lacksReserve: Bool { percent(sample.account.dataBytes) > Self.safePercent || percent(charged) > Self.fullPercent }
   /// Whether the process exceeds `safePercent` of the limit, although `lacksReserve` is not true yet.
   var usesReserve: Bool { percent(charged) > Self.safePercent && !lacksReserve }
-  var isMaxmemoryTooHigh: Bool { percent(maxmemory) > Self.safePercent }
+  var isMaxmemoryTooHigh: Bool { !sample.account.isMaxmemoryDerived && percent(maxmemory) > Self.safePercent }
   package var nearsMaxmemory: Bool { maxmemory > 0 && sample.account.usedBytes > maxmemory / 10 * 9 }
-  /// Whether the operator should set `maxmemory`, because it is unset and the engine uses more than 70 % of the limit.
+  /// Whether the operator should set `maxmemory`, because it is 0 and the engine uses more than 70 % of the limit.
   package var needsMaxmemory: Bool { maxmemory == 0 && limit > 0 && sample.account.usedBytes > limit / 10 * 7 }
   private var maxmemory: Int { sample.account.maxmemory }
 }

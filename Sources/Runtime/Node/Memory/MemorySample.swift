@@ -13,13 +13,16 @@ package struct MemorySample: Sendable {
     var sparedBytes: Int = 0
     /// The part of `usedBytes` that counts towards `maxmemory`.
     var dataBytes: Int = 0
-    /// The `maxmemory` setting in bytes, or 0 if there is no such limit.
+    /// The `MemoryLimit` in bytes, or 0 if there is none.
     package var maxmemory: Int = 0
+    var isMaxmemoryDerived: Bool = false
   }
 
   enum Role: Sendable {
-    /// A node that is not a member of a quorum. It may be a primary or a replica.
+    /// A node outside a quorum that restricts no writes: a replica, or a primary with a stated `maxmemory 0`.
     case single
+    /// Any other node outside a quorum.
+    case primary
     case leader
     /// Any member of a quorum that does not lead, even if it currently follows no leader.
     case follower
@@ -33,7 +36,7 @@ package struct MemorySample: Sendable {
   /// Whether a save or a rewrite of the append-only file is running and has made progress recently. A save whose disk
   /// hangs does not count.
   var isSaving: Bool = false
-  /// Whether this node leads, and is sending a full sync to a replica.
+  /// Whether this node is the primary or the leader, and is sending a full sync to a replica.
   var servesFullSync: Bool = false
   /// Whether this node leads, and a connected follower reports `MemoryBudget.asksWritersToWait`.
   var hasFullFollower: Bool = false
@@ -43,7 +46,7 @@ package struct MemorySample: Sendable {
   var loggedBytes: Int = 0
   /// The bytes of log that have not been written to the append-only file yet. This is 0 if that file is off or failing.
   var unwrittenBytes: Int = 0
-  /// The value of `unwrittenBytes` above which writers wait, however much memory is free.
+  /// The value of `unwrittenBytes` above which writers wait at the latest, however much memory is free.
   var unwrittenBytesMax: Int = .max
   /// Whether writers are already paused for a `MemoryBudget.Reason`.
   var areWritersWaiting: Bool = false

@@ -31,6 +31,7 @@ struct Preflight {
 
   mutating func advance(_ node: NodeCore) {
     MirrorObstacles(node).describe(in: &outlook)
+    outlook.dataBytesMax = node.reportedDataBytesMax
     outlook.outsideDigest = node.quorum?.outsideDigest
     outlook.hasSavePressure = node.isMemoryShort && node.memoryBudget.asksWritersToWait
     directoryProblem = node.checks.directory.problem?.text(isMember: true)

@@ -34,6 +34,8 @@ extension NodeStatus {
         info.field("repl_backpressure_milliseconds", node.replicas.backpressure.milliseconds)
         info.field("repl_stream_errors", node.engine.statistics.unexpectedErrorReplies)
         node.housekeeping.capacity.tell(&info)
+        info.field("tern_memory_limit_source", node.memoryLimit.sourceName)
+        info.field("tern_memory_full", node.isMemoryFull ? 1 : 0)
         info.field("tern_memory_charged_bytes", node.process.memory.chargedBytes)
         node.housekeeping.writerWaits.tell(of: node.engine.pause, to: &info)
         tellVitals(&info)
@@ -68,7 +70,7 @@ extension NodeStatus {
     process.maxClients = node.configuration.maxclients
     process.residentBytes = node.process.memory.residentBytes
     process.systemBytes = node.process.memory.systemBytes
-    process.maxMemory = Int(clamping: node.configuration.maxmemory)
+    process.maxMemory = node.memoryLimit.bytes
     process.maxMemoryPolicy = node.configuration.maxmemoryPolicy.rawValue
     process.aofBufferBytes = node.aof.isOn ? Int(node.engine.log.endOffset - node.aof.cursor) : 0
     node.housekeeping.rates.write(to: &process)

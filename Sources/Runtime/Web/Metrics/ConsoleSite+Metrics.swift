@@ -31,7 +31,7 @@ extension ConsoleSite {
       for event in replies[3].elements ?? [] { page.add(latencyEvent: event) }
       let configuration = host.withCore { $0.configuration }
       page.gauge("config_maxclients", Double(configuration.maxclients))
-      page.gauge("config_maxmemory", Double(configuration.maxmemory))
+      page.gauge("config_maxmemory", Double(configuration.maxmemory ?? 0))
     }
     page.gauge("up", 1)
     page.gauge("exporter_last_scrape_error", 0, [("err", "")])

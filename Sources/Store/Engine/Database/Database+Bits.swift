@@ -82,7 +82,9 @@ extension Database {
   private func editableBits(_ key: KeyView, count: Int) throws(CommandError) -> (
     bytes: UnsafeMutableRawBufferPointer, isLonger: Bool
   )? {
-    if let position = try stringForWrite(key) {
+    let existing = try stringForWrite(key)
+    try GrowthGuard.checkString(existing?.entry, count: count, in: self)
+    if let position = existing {
       let old = position.entry.stringCount
       return (table.editableString(key, at: position, count: max(old, count), access: accessClock), old < count)
     }
@@ -180,6 +182,8 @@ extension Database {
       return 0
     }
     let isSource = (0..<count).contains { source($0).hasSameBytes(as: destination) }
+    let growth: Int = peek(destination) == nil ? length : 0
+    try GrowthGuard(engine).checkRoom(for: isSource ? 2 * length : length, growth: growth)
     let position = locateForWrite(destination)
     let result: UnsafeMutableRawBufferPointer
     if isSource || length <= Self.bitsJoinedApartMax {

@@ -65,9 +65,13 @@ extension Database {
   /// See `HostTransaction.loans`.
   package func countLoan(_ change: Int) { engine.hostTransaction.loans += change }
 
-  /// Entries store lengths in 32 bits. Input from clients is checked when it is parsed.
+  /// Throws if a write of the embedding program is too large for an entry, which stores lengths in 32 bits, or for the
+  /// memory. Input from clients is checked when it is parsed.
   @inline(__always)
   package func checkSize(_ name: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer) throws(CommandError) {
-    if name.count | value.count > WriteLimit.floor { try WriteLimit.check(max(name.count, value.count), in: self) }
+    // Short values fill the `KeyJournal` long before the memory, and the transaction then has a savepoint.
+    if name.count | value.count > 1024 || table.heap.state.pointee.isTracking {
+      try WriteLimit.check(max(name.count, value.count), in: self)
+    }
   }
 }

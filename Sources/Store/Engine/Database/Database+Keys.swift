@@ -177,11 +177,12 @@ extension Database {
     throws(CommandError) -> Bool
   {
     if target.index == index, source.hasSameBytes(as: destination) { throw .sameObject }
-    guard find(source) != nil else { return false }
-    if let taken = target.locateForWrite(destination) {
-      guard replacing else { return false }
-      target.table.removeKey(taken, destination.hash)
-    }
+    guard let original: Entry = find(source) else { return false }
+    let bytes: Int = GrowthGuard.size(of: original, in: self)
+    let taken = target.locateForWrite(destination)
+    guard taken == nil || replacing else { return false }
+    try GrowthGuard(engine).checkRoom(for: bytes, growth: taken == nil ? bytes : 0)
+    if let taken { target.table.removeKey(taken, destination.hash) }
     guard let from = table.locate(source.hash, source.bytes, source.count) else { return false }
     target.table.insertCopy(destination, of: from.entry, access: accessClock)
     if effects.isRecording {

@@ -235,6 +235,7 @@ extension Database {
   package func storeSet(
     _ operation: SetOperation, to destination: KeyView, _ count: Int, _ key: (Int) -> KeyView
   ) throws(CommandError) -> Int {
+    try GrowthGuard.checkResult(ofKeys: operation == .union ? count : 1, key, in: self)
     var result: SetEditor
     switch operation {
     case .union: result = try united(count, key)

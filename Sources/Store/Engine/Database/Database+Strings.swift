@@ -148,6 +148,7 @@ extension Database {
       let old = position.entry.stringCount
       try checkLength(old, plus: bytes.count)
       length += old
+      try GrowthGuard.checkString(position.entry, count: length, in: self)
       let all = table.editableString(key, at: position, count: length, access: accessClock)
       UnsafeMutableRawBufferPointer(rebasing: all[old...]).copyMemory(from: bytes)
     } else {
@@ -171,6 +172,7 @@ extension Database {
     if bytes.isEmpty { return old }
     try checkLength(offset, plus: bytes.count)
     let length = max(old, offset + bytes.count)
+    try GrowthGuard.checkString(position?.entry, count: length, in: self)
     if let position {
       let all = table.editableString(key, at: position, count: length, access: accessClock)
       UnsafeMutableRawBufferPointer(rebasing: all[offset..<offset + bytes.count]).copyMemory(from: bytes)

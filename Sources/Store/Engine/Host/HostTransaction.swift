@@ -14,6 +14,9 @@ struct HostTransaction {
     var changes: ChangeRecorder.Mark
     var flushedCount: Int
     var expiryPosition: (database: Int, position: UInt64)
+    /// `Heap.liveBytes` and `GrowthGuard.heldBytes`.
+    var liveBytes: Int
+    var heldBytes: Int
   }
 
   let notices: PendingNotices
@@ -145,7 +148,8 @@ extension Engine {
     hostTransaction.restorable = HostTransaction.Restorable(
       dirty: hot.pointee.dirty, expired: hot.pointee.expired, effects: effects.mark,
       changes: hot.pointee.hasRecordedChanges ? derived.changes.mark : ChangeRecorder.Mark(),
-      flushedCount: reclaimer.mark, expiryPosition: expiry.cursor)
+      flushedCount: reclaimer.mark, expiryPosition: expiry.cursor, liveBytes: heap.liveBytes,
+      heldBytes: GrowthGuard(self).heldBytes)
     hot.pointee.keepsNotices = true
   }
 

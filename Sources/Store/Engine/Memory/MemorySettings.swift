@@ -2,6 +2,10 @@
 package struct MemorySettings: Sendable, Equatable {
   /// Bytes; 0 is no limit.
   package var bytesMax = 0
+  /// `maxmemory` is not stated, and the node has derived `bytesMax` from the size of its memory.
+  package var isDerived: Bool = false
+  /// The error for writes at the limit.
+  package var refusal: CommandError = .outOfMemory
   package var policy = EvictionPolicy()
   /// The number of samples for each eviction.
   package var samples = 5

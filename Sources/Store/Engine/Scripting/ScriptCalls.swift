@@ -5,6 +5,7 @@ extension Scripts {
   /// - Parameter raises: whether an error ends the script (redis.call) or is returned as a table (redis.pcall)
   func call(_ lua: inout LuaInterpreter, _ a: LuaArguments, raises: Bool) throws(LuaError) -> Int {
     if let refusal = try takeArguments(&lua, a) ?? execute(a.count) {
+      if stopReason != nil { throw .stopped }
       return try giveError(&lua, a, refusal.bytes ?? Array(refusal.line.utf8), raises: raises)
     }
     if hot.pointee.followedKeys != 0 { try stopAfterRefusedRecord() }
@@ -23,8 +24,20 @@ extension Scripts {
   @inline(never)
   private func stopAfterRefusedRecord() throws(LuaError) {
     guard let refusal: CommandError = engine.derived.checks.scriptRefusal.take() else { return }
-    stopReason = refusal.line + ". All writes are undone in"
+    stopReason = Self.reasonToUndo(refusal)
     throw .stopped
+  }
+
+  /// The beginning of the error for a script that is undone. The name of the script follows.
+  static func reasonToUndo(_ refusal: CommandError) -> String {
+    refusal.line + (refusal.line.hasSuffix(".") ? "" : ".") + " All writes are undone in"
+  }
+
+  /// Stops a script whose writes no longer fit into the memory. It cannot catch that error.
+  @inline(never)
+  private func stop(for refusal: CommandError) -> CommandError {
+    stopReason = Self.reasonToUndo(refusal)
+    return refusal
   }
 
   /// An error is a table with the field `err`. Another field marks it as counted in INFO.
@@ -105,6 +118,7 @@ extension Scripts {
       return reject(record, refusal)
     }
     if flags.contains(.write) {
+      if run.hasWritten, let refusal = GrowthGuard(engine).overflow, !run.isReplayed { return stop(for: refusal) }
       self.run?.hasWritten = true
       engine.willChange(call)
     }
@@ -172,7 +186,9 @@ extension Scripts {
     guard flags.contains(.write) else { return nil }
     if gates.contains(.diskError) { return CommandError(engine.diskErrorText) }
     if gates.contains(.tooFewReplicas) { return CommandError("NOREPLICAS Not enough good replicas to write.") }
-    if gates.contains(.outOfMemory), flags.contains(.denyOOM), !run.flags.contains(.allowOOM) { return .outOfMemory }
+    if gates.contains(.outOfMemory), flags.contains(.denyOOM), !run.flags.contains(.allowOOM) {
+      return engine.settings.memory.refusal
+    }
     return nil
   }
 }

@@ -11,7 +11,7 @@ package struct ScriptMemory: Sendable, Equatable {
   package internal(set) var functionCount = 0
   package internal(set) var libraryBytes = 0
 
-  var total: Int { interpreterBytes + scriptBytes + libraryBytes }
+  package var total: Int { interpreterBytes + scriptBytes + libraryBytes }
 
   /// Entries in two tables, and their object.
   private static let entryBytes = 200

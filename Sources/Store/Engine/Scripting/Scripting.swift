@@ -143,6 +143,8 @@ package final class Scripting {
 package struct ScriptSettings: Sendable, Equatable {
   /// `tern-script-memory-limit`, for scripts and their values.
   package var bytesMax = 256 << 20
+  /// The part of the node's free memory that scripts and their values may take, if that is less than `bytesMax`.
+  package var roomBytes: Int = .max
   /// `tern-script-time-limit`, after which scripts are stopped; nil is no limit.
   package var millisecondsMax: Int?
   /// The limit for a script that keeps a whole cluster waiting. It does not apply on a snapshot.

@@ -16,6 +16,8 @@ final class Scripts {
   @exclusivity(unchecked) var cache = ScriptCache()
   /// The script or function that runs; nil between scripts.
   @exclusivity(unchecked) var run: ScriptRun?
+  /// The memory that the values of the running script may take.
+  @exclusivity(unchecked) private var runBytesMax: Int = .max
   /// Why the running script is being stopped.
   @exclusivity(unchecked) var stopReason: String?
   /// Libraries from files or replication that cannot be used here. They are still saved and replicated.
@@ -60,7 +62,7 @@ final class Scripts {
       throw CommandError("ERR scripts cannot run here: no memory for the script libraries")
     }
     // A command's reply becomes a value of the script, so it has the same limit.
-    session.reply.cutsOff = { [unowned engine] bytes in bytes > engine.scripting.settings.bytesMax }
+    session.reply.cutsOff = { [unowned self] bytes in bytes > runBytesMax }
     lua.onPause = { [unowned self] in pause() }
     let all = lua.global("_G")
     var position: UInt32 = 0
@@ -172,6 +174,7 @@ final class Scripts {
   /// A returned error becomes the command's error.
   @inline(__always)
   private func answer(_ value: LuaValue, _ call: Call) throws(CommandError) {
+    if run?.hasWritten == true, let error: CommandError = undoUnlessWritesFit(call.engine) { throw error }
     if value.isText { return call.reply.bulk(lua.bytes(value)) }
     if let number = value.asNumber { return call.reply.integer(ScriptReplyWriter.integer(number)) }
     try answerOtherwise(value, call)
@@ -222,8 +225,9 @@ final class Scripts {
     {
       throw .primaryIsDown
     }
-    // FUNCTION LOAD may have set a lower limit.
-    lua.limitRun(memory: scripting.settings.bytesMax)
+    let isReplayed: Bool = !caller.pointee.gates.isDisjoint(with: [.primaryLink, .loader])
+    runBytesMax = min(scripting.settings.bytesMax, isReplayed ? .max : scripting.settings.roomBytes)
+    lua.limitRun(memory: runBytesMax)
     let isReadOnly = mustNotWrite || flags.contains(.noWrites)
     if isReadOnly { beforeRead = (lua.carriedState, hot.pointee.hits, hot.pointee.misses) }
     // Holding the session would count references.
@@ -256,6 +260,8 @@ final class Scripts {
     self.run = nil
     if stopReason != nil { stopReason = nil }
     lua.finishRun()
+    // The next text to compile may come from the primary.
+    lua.limitRun(memory: engine.scripting.settings.bytesMax)
   }
 
   /// Scripts below both limits are measured only sometimes.
@@ -267,10 +273,30 @@ final class Scripts {
     engine.scripting.settings.undoesOnError || run?.flags.contains(.undoOnError) ?? false
   }
 
+  /// Has a script that has ended undone if its writes exceed the memory. Returns the error for its client then.
+  @inline(__always)
+  private func undoUnlessWritesFit(_ engine: Engine) -> CommandError? {
+    GrowthGuard(engine).refusalOfCommit.flatMap(undo(for:))
+  }
+
+  @inline(never)
+  private func undo(for refusal: CommandError) -> CommandError? {
+    guard let run, !run.isReplayed else { return nil }
+    // A script may pass the limit of the data if it says so, or calls only commands that run while memory is full.
+    let addsData: Bool = CommandFlags(rawValue: session.hot.pointee.commandFlags).contains(.denyOOM)
+    let heedsLimit: Bool = addsData && !run.flags.contains(.allowOOM)
+    guard let reason: CommandError = heedsLimit ? refusal : GrowthGuard(engine).overflow else { return nil }
+    self.run?.isUndone = true
+    return CommandError("\(Self.reasonToUndo(reason)) script: \(name(of: run))")
+  }
+
   /// The error for the client of a script that did not complete.
   @inline(never)
   func failure(_ error: LuaError) -> CommandError {
-    run?.isUndone = error == .stopped || leavesNothing
+    let lacksRoom: Bool = error == .outOfMemory && runBytesMax < engine.scripting.settings.bytesMax
+    let isUndone: Bool = error == .stopped || lacksRoom || leavesNothing
+    if !isUndone, run?.hasWritten == true, let refusal: CommandError = undoUnlessWritesFit(engine) { return refusal }
+    run?.isUndone = isUndone
     var line: [UInt8]
     var isCounted = false
     switch error {
@@ -283,6 +309,9 @@ final class Scripts {
       } else {
         line = Array("ERR ".utf8) + lua.errorBytes()
       }
+    case .outOfMemory where lacksRoom:
+      let refusal = CommandError("OOM the script's values need more memory than this machine or container has free")
+      line = Array(Self.reasonToUndo(refusal).utf8)
     case .outOfMemory: line = Array("ERR the script uses more memory than tern-script-memory-limit allows".utf8)
     default: line = Array((stopReason ?? "ERR Script killed by user with SCRIPT KILL...").utf8)
     }
@@ -307,7 +336,7 @@ struct ScriptRun {
   let isTracked: Bool
   /// The number of checks by the interpreter.
   var pauses: Int64 = 0
-  /// A write command has been executed. From then on, a lack of memory or replicas no longer stops the script.
+  /// A write command has been executed. From then on, the gates refuse no command, and the `GrowthGuard` applies.
   var hasWritten = false
   /// The script was stopped, or has failed with `undo-on-error`. Its writes will be undone.
   var isUndone = false

@@ -126,7 +126,9 @@ extension Engine {
     if isSpecial { tracking.beginSpecial(call) }
     let outcome = outcomeOf { () throws(CommandError) -> Bool in
       // There may have been enough memory when the wait began.
-      if call.command.pointee.flags.contains(.denyOOM), isOutOfMemory() { throw call.rejectAfterWait(.outOfMemory) }
+      if call.command.pointee.flags.contains(.denyOOM), isOutOfMemory() {
+        throw call.rejectAfterWait(settings.memory.refusal)
+      }
       if let refusal = accessRefusal(call) { throw call.rejectAfterWait(refusal) }
       guard let key else { return try executeAgain(call) }
       if mustDecideAnew(wait), try executeAgain(call) { return true }

@@ -27,19 +27,22 @@ extension CommandHost {
 }
 
 extension Writer {
-  /// Runs `body`, and throws if that has added data while the memory is full.
+  /// Runs `body`, and throws if that has crossed the memory limit, or added data beyond it.
   borrowing func withinMemory<Value>(_ body: () throws -> Value) throws -> Value {
-    guard let growth = GrowthGuard(database.engine) else { return try body() }
     let value: Value = try body()
-    try growth.check()
+    try GrowthGuard(database.engine).check()
     return value
   }
 }
 
 extension CustomCommand {
   private func runWithinMemory(_ db: borrowing Writer) throws -> Output {
-    guard GrowthGuard(db.database.engine) != nil, !(self is any RunsWhenMemoryIsFull) else { return try run(db) }
-    return try db.withinMemory { try run(db) }
+    let output: Output = try run(db)
+    // The cast is slow, so it comes last.
+    if let refusal = GrowthGuard(db.database.engine).refusalOfCommit, !(self is any RunsWhenMemoryIsFull) {
+      throw refusal
+    }
+    return output
   }
 
   /// The command as an engine knows it.

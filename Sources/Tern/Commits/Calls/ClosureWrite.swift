@@ -98,9 +98,7 @@ final class ClosureWrite {
   }
 
   /// Runs the closure and stores its error in `failure`. The caller must have begun a transaction that can be undone.
-  private func run(
-    _ body: Body, call: CommitCall, pump: CommitPump, tracker: inout KeyTracker?, growth: GrowthGuard?
-  ) {
+  private func run(_ body: Body, call: CommitCall, pump: CommitPump, tracker: inout KeyTracker?) {
     let engine: Engine = pump.core.engine
     let start: Int = engine.effects.pendingBytes.count
     failure = nil
@@ -115,7 +113,7 @@ final class ClosureWrite {
       if let error: CommandError = engine.memory.writeLimit.refusal(of: engine.effects.pendingBytes.count - start) {
         throw error
       }
-      try growth?.check()
+      try GrowthGuard(engine).check()
     } catch {
       failure = (error as? CommandError).map(TernError.init) ?? error
     }
@@ -147,7 +145,7 @@ final class ClosureWrite {
       }
       var tracker: KeyTracker?
       engine.beginHostTransaction(isUndoable: true)
-      run(body, call: call, pump: pump, tracker: &tracker, growth: GrowthGuard(engine))
+      run(body, call: call, pump: pump, tracker: &tracker)
       let yieldsToReservations: Bool = failure == nil && !call.options.runsOnce
       if yieldsToReservations, let entry: CommitEntry = Self.reservationEntry(for: name, referee: referee, in: engine) {
         engine.rollBackHostTransaction()
@@ -220,7 +218,7 @@ final class ClosureWrite {
       let start: Int = engine.effects.pendingBytes.count
       if let keys: [Bytes] = pending?.keys { pending?.store(keys, in: database) }
       pendingByteCount = engine.effects.pendingBytes.count - start
-      run(body, call: call, pump: pump, tracker: &tracker, growth: nil)
+      run(body, call: call, pump: pump, tracker: &tracker)
       // A failed nested command can only be undone by itself if nothing was written before it in the transaction. The
       // pending writes count as earlier writes, so such a closure must run again without them.
       needsOwnSavepoint = engine.hostTransactionFailure != nil

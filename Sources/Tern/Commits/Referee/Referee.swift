@@ -229,8 +229,8 @@ final class Referee {
     try entry.commands.withUnsafeBytes { bytes in
       var records: ArraySlice<UnsafeMutablePointer<CommandRecord>> = []
       try forEachCommand(in: bytes) { records.append(try commands.check(scan.arguments, isEffect: false)) }
-      if GrowthGuard(core.engine) != nil, records.contains(where: NestedCommands.needsMemory) {
-        throw CommandError.outOfMemory
+      if GrowthGuard(core.engine).isFull, records.contains(where: NestedCommands.needsMemory) {
+        throw core.engine.settings.memory.refusal
       }
       var replies: [UInt8] = []
       if let work: (Engine) throws -> Void = entry.localWork {
@@ -275,7 +275,7 @@ final class Referee {
     -> [UInt8]
   {
     try entry.commands.withUnsafeBytes { bytes in
-      let growth: GrowthGuard? = GrowthGuard(core.engine)
+      let growth = GrowthGuard(core.engine)
       var reply: [UInt8] = []
       func applyAll(in db: borrowing Writer) throws {
         var deleted: [RecordAddress] = []
@@ -296,12 +296,12 @@ final class Referee {
           }
         }
         if !deleted.isEmpty { try references.enforce(afterDeleting: deleted, by: entry, in: db) }
-        try growth?.check()
+        try growth.check()
       }
       // A single command is atomic by itself. It needs no savepoint for a rollback, unless the memory check or the
       // rules for references could still fail after it has run.
       let needsNoSavepoint: Bool =
-        growth == nil && scan.read(bytes, at: 0) == bytes.count
+        !growth.isFull && scan.read(bytes, at: 0) == bytes.count
         && references.targets(deletedBy: scan.arguments, in: db.database).isEmpty
       if needsNoSavepoint {
         try applyAll(in: db)

@@ -161,6 +161,31 @@ private struct Bank {
     #expect(try await node.keyspace.records(Ticket.self).count() == 1)
   }
 
+  @Test func `a procedure or closure that crosses the memory limit is undone`() async throws {
+    let node = try runningNode(Node.Configuration(port: 0))
+    defer { node.stop() }
+    let value = String(repeating: "x", count: 100_000)
+    let fill = node.keyspace.procedure("fill") { (db, count: Int) in
+      for number in 0..<count { try db.set("key:\(number)", value) }
+      return count
+    }
+    try TestClient(port: try #require(node.port)).expectOK("CONFIG", "SET", "maxmemory", "4mb")
+    #expect(try node.health.memoryLimit == 4 << 20)
+    for count in [50, 100_000] {
+      #expect(await #expect(throws: TernError.self) { try await fill(count) }?.serverCode == "OOM")
+      let awaited = await #expect(throws: TernError.self) {
+        try await node.keyspace.transaction { db in for number in 0..<count { try db.set("key:\(number)", value) } }
+      }
+      #expect(awaited?.serverCode == "OOM")
+      let direct = #expect(throws: TernError.self) {
+        try node.write { db in for number in 0..<count { try db.set("key:\(number)", value) } }
+      }
+      #expect(direct?.serverCode == "OOM")
+      #expect(try node.get("key:0", as: String.self) == nil)
+    }
+    #expect(try await fill(10) == 10)
+  }
+
   @Test(arguments: ["twice", "taken", "two words"])
   func `a name that is invalid or taken stops the start, and its calls`(name: String) async throws {
     let node = try Node(configuration: .init(port: 0))

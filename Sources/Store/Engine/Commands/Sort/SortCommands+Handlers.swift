@@ -69,6 +69,9 @@ extension SortCommands {
       request.isAlphabetic = true
       request.by = nil
     }
+    if request.destination != nil, request.count < 0 {
+      try GrowthGuard.checkResult(ofKeys: 1, { _ in call.key(1) }, in: database)
+    }
     var elements = SortedElements(request)
     if let entry { elements.load(entry) }
     // Pages of a result must fit together, whichever members of a cluster answer.

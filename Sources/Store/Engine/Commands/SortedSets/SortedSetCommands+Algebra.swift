@@ -75,6 +75,8 @@ extension SortedSetCommands {
   private static func store(_ call: Call, _ operation: Operation, _ event: StaticString) throws(CommandError) {
     let request = try request(call, 2, operation, .store)
     let database = call.database
+    let keyCount: Int = operation == .union ? request.sources.count : 1
+    try GrowthGuard.checkResult(ofKeys: keyCount, { call.key(3 + $0) }, in: database)
     var result = result(database, request, operation)
     let count = result.count
     // Replicas before Redis 8.8 refuse AGGREGATE COUNT, even if a later AGGREGATE overrides it.

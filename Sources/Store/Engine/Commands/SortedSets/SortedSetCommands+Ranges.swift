@@ -164,6 +164,10 @@ extension SortedSetCommands {
     let database = call.database
     let set = try database.sortedSet(call.key(2))
     let ranks = set.map { request.ranks($0) } ?? 0..<0
+    if ranks.count > 100, let source: Entry = database.peek(call.key(2)) {
+      let bytes: Int = GrowthGuard.size(of: source, in: database) / max(1, source.sortedSetCount) * ranks.count
+      try GrowthGuard(call.engine).checkRoom(for: bytes, growth: 0)
+    }
     var builder = database.sortedSetBuilder
     set?.forEach(ranks) { builder.append($0, $1) }
     let effects = call.engine.effects
