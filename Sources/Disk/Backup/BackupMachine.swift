@@ -50,8 +50,6 @@ package final class BackupMachine {
   /// The wall-clock time minus the steady time at the last step, or nil if the node did not lead at that step.
   private var clockOffset: Int64?
   private var isStopping: Bool = false
-  /// Set when a takeover attempt finds that the backup has disappeared. The next status report consumes the error.
-  private var unreportedLoss: BackupError?
   private var reportedStatus: BackupStatus = BackupStatus()
   /// Whether the last run ended because the node is shutting down, and uploaded all committed writes first.
   private var hasFinished: Bool = false
@@ -68,6 +66,7 @@ package final class BackupMachine {
     self.plants = plants
     let calls = BackupCalls(steady: steady)
     store = KnownBackupStore(calls)
+    store.lossDetector = LossDetector(sighting: claims.sighting)
     probe = StoreProbe(store)
     takeover = Takeover(node, claims: claims, seed: seed, plants: plants)
   }
@@ -94,6 +93,7 @@ package final class BackupMachine {
     guard !hasStopped else { return }
     let leadership: BackupLeadership? = leadershipAfterClockCheck()
     if let writers { advance(writers, leadership: leadership) }
+    reviewLoss(leadership)
     if writers == nil, !hasStopped { attemptTakeover(leadership) }
     if leadership == nil, !isStopping {
       probe.step()
@@ -116,6 +116,12 @@ package final class BackupMachine {
     return node.leadership()
   }
 
+  private func reviewLoss(_ leadership: BackupLeadership?) {
+    store.lossDetector.recordsSightings = writers != nil || leadership == nil
+    if let leadership { store.lossDetector.acceptLoss(of: leadership.rules.replaces) }
+    takeover.remember(store.lossDetector.sighting)
+  }
+
   // MARK: Writing the backup
 
   private func advance(_ writers: Writers, leadership: BackupLeadership?) {
@@ -123,7 +129,7 @@ package final class BackupMachine {
     let journal: (leadershipNumber: Int, era: Int, endOfLeadership: Int64?) =
       node.journal { ($0.leadershipNumber, $0.era, $0.endOfLeadership) } ?? (0, 0, nil)
     if journal.leadershipNumber != session.leadership.number { session.isLeading = false }
-    if journal.era != session.era { session.isOver = true }
+    if journal.era != session.era || store.lossDetector.error != nil { session.isOver = true }
     let mustEndRun: Bool = !session.isLeading || isStopping
     if session.isActive, let leadership, leadership.number == session.leadership.number {
       advanceWhileLeading(writers, leadership: leadership)
@@ -165,7 +171,6 @@ package final class BackupMachine {
     node.journal { $0.endRun() }
     self.writers = nil
     store.anchor = nil
-    if session.hasSnapshot { store.hasHadSnapshot = true }
     let wasShortRun: Bool = calls.steady - session.beganAt < 1000
     takeoverRetries.record(nil, at: calls.steady, nextAfter: wasShortRun ? 500 : 0)
     let isShuttingDownAsLeader: Bool = isStopping && session.isLeading
@@ -210,8 +215,6 @@ package final class BackupMachine {
     }
     do throws(BackupError) {
       let catalog: BackupCatalog = try answer.get()
-      let hadSnapshot: Bool = exchange(&store.hasHadSnapshot, with: catalog.hasSnapshot)
-      if hadSnapshot, !catalog.hasSnapshot { unreportedLoss = .replacedStore }
       isObservingWriter = false
       switch try takeover.decide(catalog, leadership: leadership, store: store, askedAt: askedAt) {
       case .wait: takeoverRetries.record(nil, at: calls.steady, nextAfter: 500)
@@ -232,7 +235,7 @@ package final class BackupMachine {
 
   private func wakeWriter(_ token: BackupObject, advice: String) {
     isAwaitingStore = true
-    store.remove([token.name]) { [self] failure in
+    IdlePeriod.spoil(token, in: store) { [self] failure in
       isAwaitingStore = false
       let error: BackupError? = failure.map {
         BackupError("its idle writer cannot be woken: \($0). \(advice)", kind: $0.kind)
@@ -262,6 +265,7 @@ package final class BackupMachine {
 
   /// Describes why the backup is failing, or returns nil if the backup is healthy.
   private func problem(_ leadership: BackupLeadership) -> String? {
+    if let loss: BackupError = store.lossDetector.error { return loss.description }
     let error: BackupError? = if let writers { writers.error } else { takeoverRetries.error }
     if let error { return error.description }
     let lag: Int64 = node.journal { $0.lag(now: leadership.now) } ?? 0
@@ -287,7 +291,7 @@ package final class BackupMachine {
       status.isObservingWriter = isObservingWriter
       status.idleEnd = writers?.shipper.idleEnd ?? -1
       status.waitingMilliseconds = waitingMilliseconds
-      status.error = unreportedLoss.take()?.description ?? problem(leadership)
+      status.error = problem(leadership)
       status.isCurrent = writers.map { $0.session.hasSnapshot && $0.shipper.hasReachedTransactionEnd } ?? false
       if status.isCurrent {
         pendingTakeover = nil

@@ -38,9 +38,31 @@ import Testing
     #expect(scene.store.objects.keys.count { $0.hasSuffix(".token") } == 1)
   }
 
+  @Test(arguments: [true, false])
+  func `a key that has lost the right to delete wakes the writer by overwriting its token`(isDead: Bool) {
+    let scene = IdleScene(hasQuorum: true)
+    scene.store.refusesRemovals = true
+    if isDead { scene.kill() }
+    #expect(scene.startCopy().isWriting == isDead)
+    #expect(scene.store.catalog().timelines.count == (isDead ? 2 : 1))
+  }
+
+  @Test(arguments: [true, false])
+  func `a backup whose key may not delete continues after a crash in a quiet time`(mayOverwrite: Bool) {
+    let scene = IdleScene(hasQuorum: false, after: 20) { store in
+      store.refusesRemovals = true
+      store.refusesOverwrites = !mayOverwrite
+    }
+    scene.restart()
+    scene.write()
+    scene.wait(seconds: 30)
+    #expect(scene.restored() == [1, 2])
+  }
+
   @Test func `a copy that cannot wake the writer does not take over`() {
     let scene = IdleScene(hasQuorum: true)
     scene.store.refusesRemovals = true
+    scene.store.refusesOverwrites = true
     #expect(scene.startCopy().error?.contains("tern-backup-replaces") == true)
     #expect(scene.store.catalog().timelines.count == 1)
   }
@@ -73,25 +95,6 @@ import Testing
     scene.store.readsNothing = true
     let error = #expect(throws: BackupError.self) { try scene.store.restore(RestoreTarget(now: scene.now)).get() }
     #expect(error?.description.contains("the right to get objects") == true)
-  }
-
-  @Test func `an emptied place is filled again without waiting for a listing`() {
-    let scene = IdleScene(hasQuorum: true)
-    scene.store.objects = [:]
-    scene.wait(seconds: 10)
-    #expect(scene.restored() == [1])
-  }
-
-  @Test(arguments: [(hasQuorum: true, failsOver: false), (true, true), (false, false)])
-  func `an idle backup that is emptied raises one alarm`(hasQuorum: Bool, failsOver: Bool) {
-    let scene = IdleScene(hasQuorum: hasQuorum)
-    #expect(scene.alarms == [])
-    if failsOver { scene.kill() }
-    scene.store.objects = [:]
-    if failsOver { scene.electSuccessor() }
-    scene.wait(seconds: 30)
-    #expect(scene.alarms.map { $0.hasSuffix("its place has been replaced or emptied") } == [true])
-    #expect(scene.status.word == "ok" && scene.restored() == [1])
   }
 
   @Test func `a backup that loses its last segment and its heartbeats is repaired`() {

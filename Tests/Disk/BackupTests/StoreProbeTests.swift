@@ -10,11 +10,11 @@ import Testing
     return scene
   }
 
-  /// Watches for longer than the probe's period.
+  /// Watches for longer than the probe's period, and returns whether the probe has never blamed the key.
   private func staysQuiet(_ scene: IdleScene) -> Bool {
     for _ in 0..<660 {
       scene.wait(seconds: 1)
-      if scene.followerStatus.probeError != nil { return false }
+      if scene.followerStatus.probeError?.contains("check the key") == true { return false }
     }
     return true
   }
@@ -43,7 +43,7 @@ import Testing
     #expect(staysQuiet(scene))
   }
 
-  @Test func `an empty backup is not reported`() {
+  @Test func `an empty store is not taken for a wrong key`() {
     let scene: IdleScene = sceneWithoutLeader()
     scene.store.objects = [:]
     scene.store.refusesReads = true

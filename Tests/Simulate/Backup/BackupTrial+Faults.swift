@@ -58,7 +58,13 @@ extension BackupTrial {
     let delay = world.number(1000...50_000)
     world.note("the volume of \(node.name) is missing for \(delay) ms")
     node.mountPoint = ModelStore()
-    world.after(delay) { node.mountPoint = nil }
+    let knowsBackup: Bool = node.claimsFile.contains("\nseen ") && node.replaces.isEmpty
+    world.after(delay) { [self] in
+      if knowsBackup, node.mountPoint?.catalog().newest?.snapshots.isEmpty == false {
+        judge.report("mount: a backup was begun on the bare mount point")
+      }
+      node.mountPoint = nil
+    }
     mountedAt = world.time + delay + 6000
     calmUntil = mountedAt + 10_000
   }

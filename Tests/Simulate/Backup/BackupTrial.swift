@@ -127,14 +127,25 @@ package final class BackupTrial {
 
   var members: [ModelNode] { Array(world.nodes.prefix(3)) }
 
-  /// A node that lacks writes of its backup raises an alarm. The operator then decides for the node's data.
+  /// The value of `tern-backup-replaces` that the owner's error suggests.
+  var advisedReplacement: String? {
+    owner.record.status.error?.split(separator: "tern-backup-replaces ").dropFirst().first.map { String($0) }
+  }
+
+  /// A node that lacks writes of its backup, or misses the backup, raises an alarm. The operator then decides for the
+  /// node's data, unless a volume is about to be mounted.
   private func actAsOperator() {
     let status = owner.record.status
-    if let name = status.error?.split(separator: "tern-backup-replaces ").dropFirst().first, owner.replaces != name {
-      if world.hasQuorum { judge.report("progress: a quorum refuses its own backup: \(status.error ?? "")") }
+    if let name: String = advisedReplacement, owner.replaces != name {
+      let missesBackup: Bool = status.error?.contains("replaced or emptied") == true
+      // The node lists the store again ten seconds after the mount at the latest.
+      if missesBackup, world.time < mountedAt + 10_000 { return }
+      if world.hasQuorum, !missesBackup {
+        judge.report("progress: a quorum refuses its own backup: \(status.error ?? "")")
+      }
       world.note("the operator replaces \(name)")
       judge.toleratesLoss = true
-      owner.replaces = String(name)
+      owner.replaces = name
     } else if judge.toleratesLoss, status.word == "ok", world.time > mountedAt,
       others.allSatisfy({ $0.name.hasPrefix("stranger") }),
       world.store.copy.catalog().newest?.run.timeline != owner.replaces

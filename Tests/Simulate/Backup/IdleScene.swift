@@ -1,18 +1,22 @@
 package import TernBackup
 
-/// A scripted trial with the default retention. It begins ten minutes after write 1.
+/// A scripted trial with the default retention. By default, it begins ten minutes after write 1.
 package final class IdleScene {
   private let trial: BackupTrial
   private var world: BackupWorld { trial.world }
 
-  package init(hasQuorum: Bool) {
+  /// - Parameters:
+  ///   - seconds: How long after write 1 the scene begins.
+  ///   - prepare: Sets up the store before the node's first request.
+  package init(hasQuorum: Bool, after seconds: Int64 = 600, prepare: (ModelStore) -> Void = { _ in }) {
     trial = BackupTrial(seed: hasQuorum ? 2 : 1, plants: [])
+    prepare(world.store)
     world.rules.keepMilliseconds = 7 * 86_400_000
     world.rules.verifyMilliseconds = 86_400_000
     world.startTicking()
     wait(seconds: 2)
     write()
-    wait(seconds: 600)
+    wait(seconds: seconds)
   }
 
   deinit { world.end() }
@@ -48,6 +52,7 @@ package final class IdleScene {
   /// Empties the store, which hangs once the next snapshot has begun.
   package func hangDuringSnapshot() {
     store.objects = [:]
+    world.run(for: 60_000) { followAdvice() }
     world.run(for: 60_000) { holdsSnapshot }
     world.weather = .hanging
   }
@@ -66,6 +71,28 @@ package final class IdleScene {
   package func depose() { trial.owner.becomes(leading: false) }
   package func stop() { trial.owner.machine?.stop() }
   package func kill() { trial.owner.kill() }
+
+  /// Sets `tern-backup-replaces` as the leader's error says. Returns false if the error does not say so.
+  package func followAdvice() -> Bool {
+    guard let name: String = trial.advisedReplacement else { return false }
+    trial.owner.replaces = name
+    return true
+  }
+
+  /// Kills the leader, and starts it again from files that have all its writes.
+  ///
+  /// - Parameter location: A new value of `tern-backup-dir`.
+  package func restart(backingUpTo location: String? = nil) {
+    let node: ModelNode = trial.owner
+    node.kill()
+    var claims: BackupClaims = BackupClaims(text: node.claimsFile)
+    claims.close(at: (node.data.replid, node.logEnd), hasFiles: true)
+    if let location { claims.move(to: location) }
+    node.former = (node.data.replid, node.logEnd)
+    node.data.replid = world.newName()
+    node.isLeading = true
+    node.start(claims)
+  }
 
   package func electSuccessor() {
     trial.owner = trial.members[1]

@@ -13,6 +13,9 @@ package final class ModelStore: ObjectStore, @unchecked Sendable {
   /// The next write keeps this share of its bytes, and fails.
   var cut: Double?
   package var refusesRemovals = false
+  package var refusesOverwrites: Bool = false
+  /// False for a store like rclone's, in which looking for an object is too expensive.
+  package var findsMissingObjects: Bool = true
   package var readsNothing = false
   /// As with a wrong key, if the names are not encrypted.
   package var refusesReads: Bool = false
@@ -48,6 +51,7 @@ package final class ModelStore: ObjectStore, @unchecked Sendable {
   package func write(_ name: String, _ bytes: [UInt8]) throws(BackupError) {
     requests.uploads += 1
     guard capacity == .max || byteCount + bytes.count <= capacity else { throw BackupError("no space left") }
+    if refusesOverwrites, objects[name] != nil { throw BackupError("access denied") }
     let share = cut.take()
     change(name, to: share.map { Array(bytes.prefix(Int($0 * Double(bytes.count)))) } ?? bytes)
     if share != nil { throw BackupError("the upload was cut off") }
@@ -58,7 +62,7 @@ package final class ModelStore: ObjectStore, @unchecked Sendable {
     change(name, to: nil)
   }
 
-  package func lacks(_ name: String) -> Bool { objects[name] == nil }
+  package func lacks(_ name: String) -> Bool { findsMissingObjects && objects[name] == nil }
 
   private func change(_ name: String, to bytes: [UInt8]?) {
     if listingDelay > 0 { stale[name] = (objects[name]?.count, now + listingDelay) }

@@ -1,8 +1,8 @@
 internal import CTernLZ4
 internal import TernFiles
 
-/// Identifies one object in a backup store. Objects are never modified. An object's name holds all the information that
-/// is needed to plan a restore or a cleanup, so that a listing of the store is enough for both:
+/// Identifies one object in a backup store. Only tokens are ever modified. An object's name holds all the information
+/// that is needed to plan a restore or a cleanup, so that a listing of the store is enough for both:
 ///
 ///     tern1-<source>-<timeline>-<generation>-<epoch>-<fork>-<start>-<end>-<first time>-<last time>-<part>.<kind>
 ///
@@ -86,6 +86,7 @@ package struct BackupObject: Hashable, Sendable {
   /// 0, `released` or `demoted`.
   package var part: Int64
 
+  static let namePrefix: String = "tern1-"
   package static let temporarySuffix: String = ".tmp"
   /// The `part` value of the final heartbeat that a primary uploads when it shuts down.
   package static let released: Int64 = 1

@@ -31,9 +31,10 @@ package final class KnownBackupStore {
   /// The name of an earlier upload that must still exist when the next object is written. If that object is gone, the
   /// store has been replaced or emptied, and the write fails.
   var anchor: String?
-  /// Whether this process has written or seen a snapshot in the store. A takeover attempt that finds no snapshot
-  /// reports the loss and resets the flag.
-  var hasHadSnapshot: Bool = false
+  /// While this reports a loss, every survey fails with its error.
+  var lossDetector: LossDetector = LossDetector()
+  /// Whether the latest removal has succeeded. It is false before the first removal.
+  private(set) var acceptsRemovals: Bool = false
   /// The number of segment names that `newPart` has handed out.
   private var segmentSerial: Int64 = 0
 
@@ -55,7 +56,10 @@ package final class KnownBackupStore {
       case .failure(let error): completion(.failure(error))
       case .success(var listing):
         recentChanges = recentChanges.filter { $0.value.completedAt > askedAt - 6 * Self.listingDelay }
-        for (name, change) in recentChanges where change.completedAt > askedAt - Self.listingDelay {
+        let unlisted: [String: Change] = recentChanges.filter { $0.value.completedAt > askedAt - Self.listingDelay }
+        lossDetector.review(listing, recentUploads: unlisted.filter { $0.value.size != nil }.map(\.key))
+        if let loss: BackupError = lossDetector.error { return completion(.failure(loss)) }
+        for (name, change) in unlisted {
           listing[name] = change.size.map { listing[name] ?? $0 }
         }
         intactObjects = intactObjects.filter { listing[$0.key.name] != nil }
@@ -152,7 +156,10 @@ package final class KnownBackupStore {
 
   func write(_ object: BackupObject, segment: LogSegment, then completion: @escaping (BackupError?) -> Void) {
     write(object, packed: object.pack(segment.contents)) { [self, origin = segment.origin] error in
-      if error == nil { intactObjects[object] = IntactObject(origin: origin) }
+      if error == nil {
+        intactObjects[object] = IntactObject(origin: origin)
+        lossDetector.noteUpload(of: object)
+      }
       completion(error)
     }
   }
@@ -175,6 +182,7 @@ package final class KnownBackupStore {
       body: { [self] name, done in
         if anchor == name { anchor = nil }
         calls.ask(.remove(name)) { [self] (answer: Result<Void, BackupError>) in
+          acceptsRemovals = answer.failure == nil
           if answer.failure == nil { recentChanges[name] = Change(size: nil, completedAt: calls.steady) }
           done(answer.failure)
         }

@@ -38,8 +38,9 @@ final class StoreProbe {
     guard !isProbing, retries.isDue(at: calls.steady) else { return }
     isProbing = true
     list { [self] (listing: [String: Int]) in
+      store.lossDetector.review(listing)
+      if let loss: BackupError = store.lossDetector.error { return finish(loss) }
       let catalog: BackupCatalog = BackupCatalog(listing)
-      if catalog.hasSnapshot { store.hasHadSnapshot = true }
       read(Self.samples(in: catalog), in: catalog, failures: [:])
     }
   }

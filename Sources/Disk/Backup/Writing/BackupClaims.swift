@@ -7,6 +7,9 @@
 ///     <source>
 ///     claims
 ///     <timeline> <generation> <end, or "open"> <replication id> … [cluster=<cluster id>]
+///     seen <place>/<generation>/<timeline>
+///
+/// The last line is the node's `BackupSighting`, which applies only while the backup's location stays the same.
 ///
 /// In the older format 3, the file has only the first line, which claims every run of that source.
 package struct BackupClaims: Hashable, Sendable {
@@ -44,8 +47,12 @@ package struct BackupClaims: Hashable, Sendable {
   /// The name under which the backup stores this node's or cluster's objects, or nil if no backup is claimed.
   package private(set) var source: String?
   private var claims: [Claim] = []
+  /// Identifies the backup's location, without revealing credentials that the location may contain.
+  private var place: String = "-"
+  var sighting: BackupSighting?
 
   private static let clusterPrefix: String = "cluster="
+  private static let sightingPrefix: String = "seen "
 
   package init() {}
 
@@ -81,6 +88,14 @@ package struct BackupClaims: Hashable, Sendable {
   package init(text: String) {
     let lines: [Substring] = text.split(separator: "\n")
     guard let first = lines.first else { return }
+    if let last = lines.last, last.hasPrefix(Self.sightingPrefix) {
+      let parts: [Substring] = last.dropFirst(Self.sightingPrefix.count).split(separator: "/")
+      // The limit is that of the numbers in objects' names.
+      if parts.count == 3, parts[1].count <= 18, let generation = Int64(parts[1]) {
+        place = String(parts[0])
+        sighting = BackupSighting(generation: generation, timeline: String(parts[2]))
+      }
+    }
     guard first.count == 16, first.allSatisfy(\.isHexDigit) else { return }
     source = String(first)
     if text == first { claims = [.wildcard] }
@@ -97,13 +112,24 @@ package struct BackupClaims: Hashable, Sendable {
   }
 
   package var text: String {
-    let lines: [String] = claims.map { claim in
+    var lines: [String] = claims.map { claim in
       var words: [String] =
         [claim.timeline, "\(claim.generation)", claim.end.map { "\($0)" } ?? "open"] + claim.replids
       if let cluster: String = claim.cluster { words.append(Self.clusterPrefix + cluster) }
       return words.joined(separator: " ")
     }
+    if let sighting { lines.append("\(Self.sightingPrefix)\(place)/\(sighting.generation)/\(sighting.timeline)") }
     return ([source ?? "-", "claims"] + lines).joined(separator: "\n") + "\n"
+  }
+
+  /// Sets the location to which the node backs up. If that has changed, the node expects no backup there.
+  package mutating func move(to location: String) {
+    let normalized: String = location.split(separator: "/").joined(separator: "/")
+    // The hash is FNV-1a.
+    let hash: UInt64 = normalized.utf8.reduce(0xcbf2_9ce4_8422_2325) { ($0 ^ UInt64($1)) &* 0x100_0000_01b3 }
+    let newPlace: String = String(hash, radix: 16)
+    if newPlace != place { sighting = nil }
+    place = newPlace
   }
 
   /// Returns whether the node was writing the backup from the loaded data before it restarted. Only then can the backup

@@ -11,6 +11,9 @@
 ///     fails to read the token, lists the store,
 ///     and uploads a heartbeat                    ──▶        ──▶ sees that the writer is alive
 ///
+/// A node that may not remove the token overwrites it. Some stores allow neither, so a writer goes idle only after it
+/// has removed an object itself.
+///
 /// Reading the token also detects an unmounted volume or a failing store, and costs much less than an upload or a
 /// listing. Earlier releases of Tern ignore the token, and treat the idle heartbeat as an ordinary heartbeat.
 ///
@@ -39,6 +42,20 @@ final class IdlePeriod {
     self.heartbeat = heartbeat
     beganAt = steady
     readDueAt = steady + Self.readPeriod
+  }
+
+  /// The stored bytes of a token that nobody has spoiled.
+  static func bytes(of token: BackupObject) -> [UInt8] { token.pack(Array("resting".utf8)) }
+
+  /// Wakes the writer that polls `token`. If that is impossible, `completion` receives the error of the removal.
+  static func spoil(
+    _ token: BackupObject, in store: KnownBackupStore, then completion: @escaping (BackupError?) -> Void
+  ) {
+    store.remove([token.name]) { removalError in
+      guard let removalError else { return completion(nil) }
+      // These bytes are shorter than any intact token, so a listing shows that the writer has been woken.
+      store.write(token, packed: Array("woken".utf8)) { completion($0 == nil ? nil : removalError) }
+    }
   }
 
   func readTokenIfDue(_ calls: BackupCalls) {

@@ -17,6 +17,7 @@ final class Shipper {
   /// Whether any upload of this run has ended at a transaction boundary. Until then the backup does not count as up to
   /// date, because the log that is being uploaded may predate a restart of the node, so that its age is unknown.
   private(set) var hasReachedTransactionEnd: Bool = false
+  private var isTryingRemoval: Bool = false
   private var hasBegunDraining: Bool = false
   /// The steady time at which `step` last checked for log to upload.
   private var checkedLogAt: Int64 = .min / 2
@@ -70,7 +71,8 @@ final class Shipper {
     // A heartbeat states that the backup is complete up to its time. More writes may still happen in the current
     // millisecond, so the heartbeat gets the previous millisecond.
     let time: Int64 = leadership.now - 1
-    if isIdlePeriodDue {
+    if isIdlePeriodDue, !store.acceptsRemovals { tryRemoval(at: time) }
+    if isIdlePeriodDue, store.acceptsRemovals {
       let offset: Int64 = session.cursor
       write(BackupObject(session.run, kind: .heartbeat, offsets: (offset, offset), times: (time - 1, time)))
     } else if isHeartbeatDue, session.cursor == leadership.logEnd {
@@ -123,9 +125,26 @@ final class Shipper {
     return idleEnd == session.leadership.logEnd && hasUploadedSinceDue
   }
 
+  /// Uploads and removes a token that nobody polls, to learn whether a successor could wake this writer. After a
+  /// failure, the writer stays active for another `IdlePeriod.delay`.
+  private func tryRemoval(at time: Int64) {
+    guard !isTryingRemoval else { return }
+    isTryingRemoval = true
+    func finish(_ error: BackupError?) {
+      isTryingRemoval = false
+      if error != nil { session.wake(at: steady) }
+    }
+    let offset: Int64 = session.cursor
+    let token: BackupObject = BackupObject(session.run, kind: .token, offsets: (offset, offset), times: (time, time))
+    store.write(token, packed: IdlePeriod.bytes(of: token)) { [self] error in
+      guard error == nil else { return finish(error) }
+      store.remove([token.name], then: finish)
+    }
+  }
+
   private func beginIdlePeriod(after heartbeat: BackupObject) {
     isBusy = true
-    store.write(heartbeat.token, packed: heartbeat.token.pack(Array("resting".utf8))) { [self] error in
+    store.write(heartbeat.token, packed: IdlePeriod.bytes(of: heartbeat.token)) { [self] error in
       isBusy = false
       if let error { return noteFailure(error) }
       guard steady - session.lastActiveAt >= IdlePeriod.delay else { return }

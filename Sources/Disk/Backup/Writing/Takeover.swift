@@ -19,8 +19,8 @@ final class Takeover {
     /// The previous writer may still be running. The caller retries as for `wait`, and reports the delay, which can
     /// last several seconds.
     case observe
-    /// The previous writer is idle. The caller removes `token` to wake that writer, and then asks for a new decision.
-    /// If the removal fails, the caller shows `advice` to the operator.
+    /// The previous writer is idle. The caller spoils `token` to wake that writer, and then asks for a new decision.
+    /// If that fails, the caller shows `advice` to the operator.
     case wake(token: BackupObject, advice: String)
     /// The node must not write to this store, for the given reason.
     case refuse(String)
@@ -41,7 +41,7 @@ final class Takeover {
     /// data, so this node must not take over even if the other writer stops later.
     var isRival: Bool = false
     /// Whether the last decision was `wake`. The next observation then resets `silentSince`, so that the writer's time
-    /// to respond starts after its token has been removed.
+    /// to respond starts after its token has been spoiled.
     var isWaking: Bool = false
   }
 
@@ -71,6 +71,14 @@ final class Takeover {
     self.claims = claims
     self.plants = plants
     random = SplitMix64(seed: seed)
+  }
+
+  /// Saves the sighting with the claims, if it has changed. A failure is not reported, since the sighting stays valid
+  /// in memory, and is saved again with the claims of the next run.
+  func remember(_ sighting: BackupSighting?) {
+    guard sighting != claims.sighting else { return }
+    claims.sighting = sighting
+    try? node.store(claims)
   }
 
   /// Decides on the next step of the takeover, based on a fresh listing of the store.
@@ -137,7 +145,8 @@ final class Takeover {
 
     let silentMilliseconds: Int64 = askedAt - observation.silentSince
     if mustObserveWriter {
-      let isWriterIdle: Bool = tip.beginsIdlePeriod && catalog.objects[tip.token] != nil
+      let isWriterIdle: Bool =
+        tip.beginsIdlePeriod && catalog.objects[tip.token] == IdlePeriod.bytes(of: tip.token).count
       if isWriterIdle, !plants.has(.doesNotWake) {
         self.observation?.isWaking = true
         return .wake(token: tip.token, advice: overrideAdvice)
@@ -230,7 +239,8 @@ final class Takeover {
     // listed run therefore adds a million, so that an unlisted run of an earlier leader still gets a lower generation.
     // A random increment makes it unlikely that two runs get the same generation.
     let epochs: Int64 = min(1 << 20, max(0, leadership.epoch - (isSameQuorum ? latest?.epoch ?? 0 : 0)))
-    let highest: Int64 = max(latest?.generation ?? 0, ownRuns.last { $0.source == source }?.generation ?? 0)
+    let ownLatest: BackupObject.Run? = ownRuns.last { $0.source == source }
+    let highest: Int64 = max(latest?.generation ?? 0, ownLatest?.generation ?? 0, store.lossDetector.generationFloor)
     let continued: BackupObject? = continuesTimeline ? tip : nil
     let timeline: String = continued?.run.timeline ?? randomName()
     let generation: Int64 = highest + epochs * 1_000_000 + Int64.random(in: 1...1000, using: &random)

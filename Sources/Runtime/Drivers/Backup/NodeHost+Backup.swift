@@ -40,6 +40,8 @@ extension NodeHost {
     // Its threads may outlive the node's end if the store hangs, so they keep the host.
     let started: Backup = Backup(access, store)
     let file: BackupClaimsFile = BackupClaimsFile(fileSystem, configuration)
+    var claims: BackupClaims = claims
+    claims.move(to: configuration.backup.directory)
     guard !companions.adopt(started) || started.start(claims, file, index: persistence?.logIndex) else {
       throw StartError("Fatal: cannot create the thread of the backup")
     }

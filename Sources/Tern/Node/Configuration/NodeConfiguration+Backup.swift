@@ -12,9 +12,10 @@ internal import TernFormats
 /// A store for backups that your program implements, for destinations other than a folder or an rclone remote. See
 /// <doc:Backups>.
 ///
-/// Objects have plain ASCII names without slashes, are a few megabytes large, and never change. Calls come from several
-/// tasks, and no client waits for them. After an error, or 30 seconds without an answer, the node raises an alarm and
-/// tries again. A call's task is cancelled after five minutes.
+/// Objects have plain ASCII names without slashes, and are a few megabytes large. They never change, except that a
+/// node overwrites a `.token` that it cannot remove. Calls come from several tasks, and no client waits for them. After
+/// an error, or 30 seconds without an answer, the node raises an alarm and tries again. A call's task is cancelled
+/// after five minutes.
 public protocol BackupStore: Sendable {
   /// Returns the size in bytes of every object, by name. The result must include every object whose `write` has
   /// returned.
