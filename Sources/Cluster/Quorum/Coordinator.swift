@@ -40,6 +40,7 @@ package struct Coordinator: Sendable {
   /// The other instances of this cluster that currently answer.
   var present: [Peer] = []
   var placement: Placement = Placement()
+  var rivalFounders: RivalFounders = RivalFounders()
   var monitor: LeaderMonitor = LeaderMonitor()
   var candidacy: Candidacy = Candidacy()
   var founding: Founding = Founding()

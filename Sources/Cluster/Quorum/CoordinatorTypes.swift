@@ -103,6 +103,8 @@ package enum CoordinatorAction: Hashable, Sendable {
   case recordMembers(restoring: MemberName?)
   /// Continue the cluster with this node as its only member, as `TERN RECOVER FORCE` does.
   case recover
+  /// Give up the node's cluster of one, which has no data, as `TERN DISCARD` does.
+  case discard
   /// Take a new member id, because this instance's directory is a copy of another instance's directory.
   case rename
   /// Report that the handover begun by `Coordinator.handOver` has ended. `failure` is the reason why it failed, or nil

@@ -100,6 +100,7 @@ extension NodeCore {
     let servesStale = hasMadeRoom ? isReceivingSync : configuration.replicaServeStaleData
     let refusesStale: Bool = isReplica && !servesStale && !upstream.isConnected && !gates.contains(.notLeader)
     set(.stale, refusesStale || syncs.hidesData)
+    set(.contradicted, isContradicted)
     let isIsolated: Bool =
       leads && quorum?.reviewIsolation(electionTimeout: Int64(configuration.electionTimeout), now: steadyTime) == true
     set(.tooFewReplicas, isIsolated || !isReplica && !inPlace(&downstream) { $0.mayWrite(now: steadyTime) })

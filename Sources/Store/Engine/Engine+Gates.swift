@@ -103,7 +103,13 @@ extension Engine {
   /// scripts, too.
   @inline(__always)
   func dataRefusal(_ flags: CommandFlags, _ session: Session) -> CommandError? {
-    guard !gates.isDisjoint(with: [.notLeader, .emptyStart]), !flags.isDisjoint(with: .touchesData) else { return nil }
+    guard !gates.isDisjoint(with: [.notLeader, .emptyStart, .contradicted]) else { return nil }
+    guard !flags.isDisjoint(with: .touchesData) else { return nil }
+    if gates.contains(.contradicted) {
+      // An operator must be able to look at the keys that differ, in order to choose between the members.
+      let asksForOwnData: Bool = session.isAsynchronous && session.gates.isDisjoint(with: [.forwarded, .program])
+      guard asksForOwnData, flags.isDisjoint(with: [.write, .mayReplicate]) else { return .contradicted }
+    }
     if gates.contains(.notLeader), !session.isAsynchronous, !session.gates.contains(.confirmed) {
       return CommandError(settings.notLeaderText)
     }
@@ -125,6 +131,7 @@ extension Engine {
       return .primaryIsDown
     }
     if gates.contains(.emptyStart) { return CommandError(settings.emptyStartText) }
+    if gates.contains(.contradicted) { return .contradicted }
     if let relocation { return relocation.error(slot: 0) }
     guard writes else { return nil }
     if gates.contains(.readOnlyReplica) { return CommandError("READONLY You can't write against a read only replica.") }

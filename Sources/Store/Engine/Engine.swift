@@ -105,9 +105,11 @@ package final class Engine {
     package static let noLease = Self(rawValue: 1 << 15)
     /// The data are on other servers now (`Relocation`).
     package static let moved = Self(rawValue: 1 << 16)
+    /// The other members of the quorum have different data, and none has confirmed those of this member.
+    package static let contradicted = Self(rawValue: 1 << 17)
 
     /// The gates that refuse reads and writes of the embedding program (`Engine.hostRefusal`).
-    static let hostReads: Self = [.loading, .stale, .emptyStart, .moved]
+    static let hostReads: Self = [.loading, .stale, .emptyStart, .moved, .contradicted]
     static let hostWrites: Self = [
       hostReads, .readOnlyReplica, .outOfMemory, .diskError, .tooFewReplicas, .paused, .noLease,
     ]

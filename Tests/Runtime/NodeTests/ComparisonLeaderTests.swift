@@ -1,4 +1,5 @@
 import TernEngine
+import TernQuorum
 import Testing
 
 @testable import TernNode
@@ -51,6 +52,16 @@ private struct Scene {
     step()
   }
 
+  /// Begins a round in which the members named in `copies` have unconfirmed copies.
+  mutating func begin(copies: String, disputedAt disputed: String) {
+    func standing(_ name: String) -> DataStanding {
+      DataStanding(isCopy: copies.contains(name), isDisputed: disputed.contains(name))
+    }
+    facts.standing = standing("a")
+    begin()
+    for link in facts.links.dropFirst() { send(.standing(round: round, standing(link.member)), from: link.id + 1) }
+  }
+
   /// The seconds until the next round begins by itself; nil if none does within `limit` seconds.
   mutating func secondsUntilRound(limit: Int = 4000) -> Int? {
     let before = round
@@ -82,6 +93,41 @@ private struct Scene {
     #expect(result.differences.map(\.member).joined() == differing)
     #expect(result.differences.allSatisfy { $0.keysText == "'k' (other value or expiry)" })
     #expect(result.replacesData == replacesData)
+  }
+
+  @Test(
+    arguments: [
+      // A copy is no second opinion, whichever of the two leads.
+      ("abc", [1, 1, 2], "b", "", "contradicted"), ("abc", [1, 1, 2], "a", "", "contradicted"),
+      ("abc", [1, 2, 2], "", "", "contradicted"), ("abc", [1, 2, nil], "", "", "contradicted"),
+      ("abc", [1, 1, 2], "c", "abc", "majority"), ("abc", [1, 1, 1, 2], "b", "a", "majority"),
+      // Copies are confirmed if all voters agree, unless any member remembers a dispute.
+      ("abc", [1, 1, 1], "abc", "", "majority"), ("abc", [1, 1, nil], "b", "", "open"),
+      ("abc", [1, 1, 1], "bc", "a", "contradicted"), ("abc", [1, 1, 1], "bc", "c", "contradicted"),
+      // A leader with one witness goes on serving.
+      ("abcde", [1, 1, 2, 2, 2], "", "", "disputed"), ("abc", [1, 2, 2, 1], "", "", "disputed"),
+      // The only voter is no majority against its only stand-by, but is not stopped by it either.
+      ("a", [1, 2], "", "", "disputed"), ("a", [1, 2, 2], "", "", "contradicted"),
+      ("a", [1, 1], "ab", "a", "majority"),
+    ] as [(String, [UInt64?], String, String, String)])
+  func `only independent data confirm a leader`(
+    voters: String, digests: [UInt64?], copies: String, disputed: String, verdict: String
+  ) throws {
+    var scene = Scene(members: String("abcde".prefix(digests.count)), voters: voters)
+    scene.begin(copies: copies, disputedAt: disputed)
+    scene.answer(digests)
+    let result = try #require(scene.results.first)
+    #expect(result.hasMajority == (verdict == "majority"))
+    #expect(result.isDisputed == ["disputed", "contradicted"].contains(verdict))
+    #expect(result.contradictsLeader == (verdict == "contradicted"))
+  }
+
+  @Test func `the messages of the previous release are understood`() throws {
+    #expect(RESPCommand.encode("hello").withUnsafeBytes(ComparisonMessage.init) == .hello(isDisputed: false))
+    let payload = RESPCommand.encode(words: ["result", "3", "9", "false", "1", "a", "1", "b", "b:1", "0", "0"])
+    let difference = ComparisonResult.Difference(member: "b", address: "b:1", keys: [])
+    let expected = ComparisonResult(offset: 9, equal: ["a"], differences: [difference], isDisputed: true)
+    #expect(payload.withUnsafeBytes(ComparisonMessage.init) == .result(expected, ticket: 3))
   }
 
   @Test func `there is no verdict about a position that is not committed`() {
@@ -167,7 +213,9 @@ private struct Scene {
     let result = ComparisonResult(
       offset: 9, equal: ["a"], differences: [difference], absences: [absence], hasMajority: true)
     let messages: [ComparisonMessage] = [
-      .hello, .begin(round: 1, time: 2, bucketCount: 64), .list(round: 1, buckets: [0, 63]), .result(result, ticket: 3),
+      .hello(isDisputed: true), .standing(round: 1, DataStanding(isCopy: true)),
+      .result(ComparisonResult(isDisputed: true, contradictsLeader: true), ticket: 0),
+      .begin(round: 1, time: 2, bucketCount: 64), .list(round: 1, buckets: [0, 63]), .result(result, ticket: 3),
       .request(ticket: 3), .working(round: 1), .sums(round: 1, [0, .max]), .declined(round: 1, reason: "is stopping"),
       .keys(round: 1, KeyListing(keys: [.max: .init(name: name, digest: 5)], isComplete: false)),
     ]

@@ -90,6 +90,85 @@ import Testing
     #expect(followers.map { ownValue(of: "balance", on: $0) } == ["100", "100"])
   }
 
+  /// The leader has a wrong balance, and all members know of the difference.
+  private func damageLeader() throws {
+    leader.damage(by: "SET", "balance", "900")
+    try #require(check(on: leader).contains("differing_members 2"))
+    world.run(for: 500)
+  }
+
+  private func replaceDisk(of node: SimulatedNode) {
+    world.crash(node.host)
+    node.wipe()
+    world.restart(node.host)
+  }
+
+  private func expectRepair(to balance: String) throws {
+    let all: [SimulatedNode] = [leader] + followers
+    try #require(world.run(for: 40_000) { _ in all.allSatisfy { findings(of: $0)?.alarm == nil } })
+    try world.settle()
+    #expect(all.map { Terminal(world, to: $0)("GET balance") } == [balance, balance, balance])
+    #expect(Terminal(world, to: leader)("TERN DOCTOR").hasPrefix("[SAFE"))
+  }
+
+  @Test func `a leader that its followers contradict serves nothing, until a handover repairs it`() throws {
+    try damageLeader()
+    for command in ["GET balance", "INCR balance"] {
+      #expect(Terminal(world, to: leader)(command).hasPrefix("-MASTERDOWN the members' data differ"))
+    }
+    #expect(Terminal(world, to: followers[0])("INCR balance").hasPrefix("-MASTERDOWN"))
+    #expect(leader.core?.engine.hostRefusal(writes: false) != nil)
+    #expect(leader.core?.status.unreadiness != nil)
+    #expect(ownValue(of: "balance", on: leader) == "900")
+    for node in [leader] + followers {
+      let diagnosis: String = Terminal(world, to: node)("TERN DOCTOR")
+      #expect(diagnosis.hasPrefix("[DOWN"))
+      #expect(diagnosis.contains("TERN HANDOVER"))
+    }
+    #expect(Terminal(world, to: followers[0])("TERN HANDOVER") == "OK")
+    try expectRepair(to: "100")
+  }
+
+  @Test func `a copy of a damaged leader outvotes nobody, also after restarts and under each leader`() throws {
+    let (copy, witness): (SimulatedNode, SimulatedNode) = (followers[0], followers[1])
+    try damageLeader()
+    replaceDisk(of: copy)
+    world.run(for: 15_000)
+    try #require(ownValue(of: "balance", on: copy) == "900")
+    #expect(Terminal(world, to: copy)("GET balance").hasPrefix("-MASTERDOWN"))
+    // Only the copy's files have the wrong value, so the first leader is damaged again after its restart.
+    for node in [leader] + followers { world.crash(node.host) }
+    for node in [leader] + followers { world.restart(node.host) }
+    leader.damage(by: "SET", "balance", "900")
+    for next in [leader, copy, witness] {
+      world.run(for: 3000)
+      try #require(Terminal(world, to: witness)("TERN HANDOVER \(next.memberName ?? "")") == "OK")
+      world.run(for: 8000)
+      #expect(ownValue(of: "balance", on: witness) == "100")
+      for node in [leader] + followers { #expect(Terminal(world, to: node)("TERN DOCTOR").hasPrefix("[DOWN")) }
+    }
+    #expect(Terminal(world, to: leader)("TERN DISCARD") == "OK")
+    try expectRepair(to: "100")
+  }
+
+  @Test func `a copy that is made before the damage is found outvotes nobody`() throws {
+    leader.damage(by: "SET", "balance", "900")
+    replaceDisk(of: followers[0])
+    world.run(for: 20_000)
+    #expect(followers.map { ownValue(of: "balance", on: $0) } == ["900", "100"])
+  }
+
+  @Test func `a dispute outlasts the members that differed, until an operator accepts the leader's data`() throws {
+    try damageLeader()
+    for follower in followers {
+      replaceDisk(of: follower)
+      world.run(for: 15_000)
+    }
+    for node in [leader] + followers { #expect(Terminal(world, to: node)("TERN DOCTOR").hasPrefix("[DOWN")) }
+    #expect(Terminal(world, to: followers[0])("TERN DISCARD") == "OK")
+    try expectRepair(to: "900")
+  }
+
   @Test func `the alarm lasts while the member that differed is away`() {
     for follower in followers { follower.damage(by: "DEL", "balance") }
     #expect(check(on: leader).hasPrefix("[status err"))

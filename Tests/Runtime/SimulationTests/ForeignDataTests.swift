@@ -153,8 +153,7 @@ import Testing
     #expect(ask(3, "GET site") == "production")
   }
 
-  @Test(arguments: [true, false])
-  func `founders with data raise the alarm unless these are the leader's`(areEqual: Bool) throws {
+  @Test func `founders with the same data found a cluster without the alarm`() throws {
     world.discovery = { _ in [0, 1, 2] }
     for host in 0...1 {
       let node: SimulatedNode = world.nodes[host]
@@ -162,7 +161,7 @@ import Testing
       node.configuration = try .parse("dir /data\nappendonly yes\nappendfsync always".utf8, environment: .init())
       world.restart(host)
       #expect(ask(host, "SET site single") == "OK")
-      #expect(ask(host, "SET session \(areEqual ? 0 : host) EXAT 4000000000") == "OK")
+      #expect(ask(host, "SET session 0 EXAT 4000000000") == "OK")
       world.crash(host)
       node.configuration = asMember
     }
@@ -170,12 +169,8 @@ import Testing
       world.deploy(size: 3, on: world.nodes[host])
       world.restart(host)
     }
-    world.run(for: 8000)
-    let alarmed: [Int] = (0...2).filter { alarm(of: $0) != nil }
-    #expect(alarmed.count == (areEqual ? 0 : 1))
-    #expect(world.transcript.contains { $0.contains("ALARM") } == !areEqual)
-    for host in alarmed { #expect(ask(host, "TERN DISCARD") == "OK") }
     try awaitReady([0, 1, 2])
+    #expect(!world.transcript.contains { $0.contains("ALARM") })
   }
 
   @Test func `after a recovery, a member without further writes joins without the alarm`() throws {

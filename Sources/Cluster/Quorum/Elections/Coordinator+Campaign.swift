@@ -265,6 +265,10 @@ extension Coordinator {
       guard var answer: FenceAnswer = vote.answer else { return .awaited }
       // A new cluster needs the votes of all its founders. If no answer is trusted, `Election` waits for every member.
       if isFounding { answer.isTrusted = false }
+      if lacksFoundingData(voter) {
+        answer.position.offset = 0
+        answer.keys = 0
+      }
       return .answered(answer)
     }
     let membership: QuorumMembership = isFounding ? QuorumMembership(founding: campaign) : newestMembership

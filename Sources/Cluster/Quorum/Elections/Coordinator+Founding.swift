@@ -15,8 +15,10 @@ import TernWire
 
 /// The state of an instance that is looking for its first cluster.
 struct Founding: Sendable {
-  /// A description of the evidence that a cluster already exists. Once it is set, this process never founds a cluster.
-  var existing: String?
+  /// A description of the evidence that a cluster already exists. While it is set, this process founds no cluster.
+  var existing: String? { didSet { onlyVoter = nil } }
+  /// The only voter of a cluster of one, if that cluster is all the evidence in `existing`.
+  private(set) var onlyVoter: MemberName?
   /// The addresses of discovered servers that are not cluster members, such as a single node that is about to be
   /// restarted as a member. No founding begins while the set has entries, so that the data of those servers are kept.
   var outsiders: Set<ServerAddress> = []
@@ -27,6 +29,13 @@ struct Founding: Sendable {
   var digest: UInt64 = 0
   /// When `digest` last changed or a recovery was last ordered, in milliseconds of the `RunningClock`.
   var stableSince: Int64 = 0
+
+  /// Records a peer that has the data of a cluster.
+  mutating func noteCluster(of peer: Peer) {
+    let isAllEvidence: Bool = existing == nil || onlyVoter == peer.name
+    existing = "the cluster that was at \(peer.address) does not answer"
+    if isAllEvidence, peer.status.isGrowingFromOne { onlyVoter = peer.name }
+  }
 
   mutating func noteInstances(_ digest: UInt64, at now: Int64) {
     if digest != self.digest { stableSince = now }
@@ -94,12 +103,14 @@ extension Coordinator {
   /// Updates `own.view`, the hash by which instances check that they all see the same set of instances. The hash is
   /// published only while this instance is willing to found or recover a cluster, and only after the set has settled.
   mutating func reviewFounding() {
-    if let peer: Peer = present.first(where: { !$0.status.state.isBlank }) {
-      founding.existing = "the cluster that was at \(peer.address) does not answer"
+    // A cluster of one that its voter gives up must not keep the instances from founding a new cluster.
+    if let voter: MemberName = founding.onlyVoter, status(of: voter)?.state.isBlank == true { founding.existing = nil }
+    if !hasRivalFounders, let peer: Peer = present.first(where: { !$0.status.state.isBlank }) {
+      founding.noteCluster(of: peer)
     }
     var digest: UInt64 = 0
     let wouldFoundOrRecover: Bool = isBlank ? foundingObjection == nil : isStranded
-    if wouldFoundOrRecover {
+    if wouldFoundOrRecover, !hasRivalFounders {
       let runs: String = eligible.map(\.run).sorted().joined(separator: ",")
       // The hash is FNV-1a. Its lowest bit is set because a digest of 0 means that the instance is not willing.
       digest = runs.utf8.reduce(0xcbf2_9ce4_8422_2325) { ($0 ^ UInt64($1)) &* 0x100_0000_01b3 } >> 3 | 1
@@ -129,6 +140,17 @@ extension Coordinator {
     guard names.first == state.name, mayCampaign(atRank: 0) else { return }
     log(.notice, "Founding the cluster with \(names.count) instances")
     beginCampaign(favourite: state.name, founders: names)
+  }
+
+  /// Whether a voter must lose the first election however long its log is, because another voter has better data. The
+  /// logs of instances that have run alone are unrelated, and a long log may have left no keys.
+  func lacksFoundingData(_ voter: PeerStatus) -> Bool {
+    func rank(_ status: PeerStatus) -> Int {
+      guard status.state.report.keys > 0 else { return 0 }
+      // A node's own keys are at least as recent as those that the other founders have restored from its backup.
+      return discovers && status.outlook.outsideDigest != nil ? 2 : 1
+    }
+    return statuses.allSatisfy(\.state.isBlank) && eligible.contains { rank($0) > rank(voter) }
   }
 
   /// Whether this instance may vote for a founding with these founders.

@@ -53,7 +53,11 @@ extension Coordinator {
 
   /// Whether this instance must neither vote nor follow. Sets `wait`, or takes a new id.
   mutating func isHeldBack() -> Bool {
-    if let objection: String = placement.objection {
+    if rivalFounders.mustYield {
+      actions.append(.discard)
+      return true
+    }
+    if let objection: String = placement.objection ?? rivalFounders.objection {
       wait = objection
       if state.role != .idle { actions.append(.resign(objection)) }
       return true

@@ -1,16 +1,20 @@
 import TernWire
 
-/// Gives `Placement` the facts from the latest statuses.
+/// Gives `Placement` and `RivalFounders` the facts from the latest statuses.
 extension Coordinator {
   /// Why this instance keeps out of the cluster that its configuration names.
-  package var alarm: String? { placement.alarm }
+  package var alarm: String? { placement.alarm ?? rivalFounders.alarm }
+
+  /// Whether there is no cluster because several instances have different data of their own.
+  package var hasRivalFounders: Bool { rivalFounders.objection != nil }
 
   /// `Outlook.outsideDigest` of the leader that this instance was last told to follow.
   package var leadersOutsideDigest: UInt64? { monitor.leader.flatMap(status(of:))?.outlook.outsideDigest }
 
   mutating func reviewPlacement() {
-    let formerAlarm: String? = placement.alarm
-    if state.isBlank || settings.plants.has(.ignoresRivals) {
+    let formerAlarm: String? = alarm
+    reviewRivalFounders()
+    if state.isBlank || hasRivalFounders || settings.plants.has(.ignoresRivals) {
       placement = Placement()
     } else if !placement.isConfirmed {
       let loading: ServerAddress? = namedLinks.first { $0.trouble == .busy }?.address
@@ -18,7 +22,23 @@ extension Coordinator {
         own: ownCamp, others: otherCamps, size: configuredSize, isSettled: table.isSettled, loading: loading)
     }
     own.isMisplaced = placement.alarm != nil
-    if formerAlarm == nil, let alarm: String = placement.alarm { log(.warning, "ALARM: \(alarm)") }
+    if formerAlarm == nil, let alarm { log(.warning, "ALARM: \(alarm)") }
+  }
+
+  /// Founders are compared only as long as no instance belongs to a larger cluster. After that, `Placement` and the
+  /// members' ancestries protect the data of those that come late.
+  private mutating func reviewRivalFounders() {
+    // A caller that discovery does not name can be a founder, but must not stop a cluster of one.
+    let links: [PeerLink] = state.isBlank ? table.links : namedLinks
+    let peers: [(status: PeerStatus, address: ServerAddress)] = links.filter(isAlive).compactMap { link in
+      guard let status: PeerStatus = link.status, status.run != own.run else { return nil }
+      return status.instance.group == settings.instance.group ? (status, link.address) : nil
+    }
+    guard own.isUnattached, !placement.isConfirmed, peers.allSatisfy(\.status.isUnattached) else {
+      rivalFounders = RivalFounders()
+      return
+    }
+    rivalFounders.review(own: RivalFounders.Holder(own, at: ownAddress), peers: peers)
   }
 
   private var configuredSize: Int { discovers ? settings.instance.size : settings.listed.count }

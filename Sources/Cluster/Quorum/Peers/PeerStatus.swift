@@ -96,6 +96,9 @@ package struct Outlook: Hashable, Sendable {
   package var lacksProgram: Bool = false
   /// A digest of the keys with which it has started, if these belonged to no cluster.
   package var outsideDigest: UInt64?
+  /// With a fixed list, the replication id of those keys. A former primary and its replicas share that id, so the
+  /// longest of their logs includes the others.
+  package var outsideHistory: String?
 
   package init() {}
 

@@ -27,7 +27,7 @@ extension Coordinator {
       if let other, isUp, member.votes, member.problem == nil { sound.append(other) }
     }
     let (connected, cuts): (Int, [String]) = largestGroup(among: sound)
-    let rivals: [String] = rivals + strays
+    let rivals: [String] = hasRivalFounders ? [] : rivals + strays
     report.hasRivals = !rivals.isEmpty
     if let leading, leading.state.isWorking {
       let margin: Int = mayElectUnfitLeader ? 0 : max(0, connected - copiesNeeded)

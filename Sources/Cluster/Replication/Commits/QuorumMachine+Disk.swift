@@ -4,7 +4,7 @@
 //
 // All state is part of the `QuorumMachine`, which the node's lock guards.
 
-import TernQuorum
+package import TernQuorum
 import TernWire
 
 extension QuorumMachine {
@@ -42,6 +42,13 @@ extension QuorumMachine {
       return [.persist(forgotten)]
     }
     return [.persist(promiseToStore)]
+  }
+
+  /// Writes the standing of this member's data to disk, if it has changed.
+  package mutating func store(_ standing: DataStanding) -> [QuorumAction] {
+    guard standing != promise.standing else { return [] }
+    promise.standing = standing
+    return persist(then: .nothing)
   }
 
   /// The highest epoch that this process has written to disk.

@@ -70,6 +70,7 @@ package struct QuorumPromise: Hashable, Sendable {
   /// In a cluster with discovery, the membership that applies while the data contain no membership entry, such as the
   /// list of founders (rule 13).
   package var roster: QuorumMembership?
+  package var standing: DataStanding = DataStanding()
 
   /// Records that the files may lack acknowledged writes, even though the previous process synced each write before
   /// acknowledging it.

@@ -1,8 +1,9 @@
 internal import TernQuorum
 
-/// What a member has learned from the comparisons since its start, and how it reports that.
+/// What a member has learned from the comparisons, and how it reports that. Only `standing` survives a restart.
 ///
 /// A difference raises the *alarm* on every member. It lasts until a comparison shows that the members concerned agree.
+/// A difference without a majority is also a *dispute*, which only a majority ends, whoever has left in the meantime.
 package struct ComparisonFindings {
   /// The doctor mentions a resolved difference for a day.
   private static let noteMilliseconds: Int64 = 86_400_000
@@ -17,10 +18,45 @@ package struct ComparisonFindings {
   /// The latest result with differences, and the steady time of its arrival.
   private var lastDifference: (result: ComparisonResult, at: Int64)?
 
+  private(set) var standing: DataStanding
+  /// Whether this member must not serve, because nobody may have confirmed its side of a dispute.
+  private(set) var isContradicted: Bool
+  /// The epoch whose leader's data an operator has chosen by sending TERN DISCARD to this member.
+  var chosenEpoch: UInt64?
+
+  init(standing: DataStanding = DataStanding()) {
+    self.standing = standing
+    isContradicted = standing.isDisputed
+  }
+
+  /// The leader has reported a dispute, which may have begun before this member joined.
+  mutating func noteDispute() {
+    if !standing.isDisputed, standing.isCopy { isContradicted = true }
+    standing.isDisputed = true
+  }
+
+  /// A full sync has replaced this member's data by those of the leader of `epoch`.
+  ///
+  /// - Parameter isFounding: Whether these are the data with which this member and the leader have begun the cluster.
+  mutating func noteCopy(ofEpoch epoch: UInt64, isFounding: Bool) {
+    let isChosen: Bool = chosenEpoch.take() == epoch
+    standing.isCopy = !isChosen && !isFounding
+    isContradicted = standing.isDisputed
+  }
+
+  private mutating func updateStanding(of own: MemberName, after result: ComparisonResult) {
+    if result.isDisputed { standing.isDisputed = true }
+    if result.hasMajority { standing.isDisputed = false }
+    guard result.equal.contains(own) else { return }
+    isContradicted = result.contradictsLeader
+    if result.hasMajority { standing.isCopy = false }
+  }
+
   /// Returns a line for the log, if the result is news.
-  mutating func note(_ result: ComparisonResult, time: Int64, steadyTime: Int64) -> String? {
+  mutating func note(_ result: ComparisonResult, as own: MemberName, time: Int64, steadyTime: Int64) -> String? {
     latest = result
     latestTime = time
+    updateStanding(of: own, after: result)
     guard !result.differences.isEmpty else {
       guard let earlier: ComparisonResult = unresolved, Self.resolves(earlier, result) else { return nil }
       unresolved = nil
@@ -41,17 +77,24 @@ package struct ComparisonFindings {
 
   private static func resolves(_ earlier: ComparisonResult, _ agreement: ComparisonResult) -> Bool {
     let concerned: [MemberName] = earlier.equal.prefix(1) + earlier.differences.map(\.member)
-    return !agreement.equal.isEmpty && !agreement.absences.contains { concerned.contains($0.member) }
+    guard !agreement.equal.isEmpty, !agreement.isDisputed else { return false }
+    return !agreement.absences.contains { concerned.contains($0.member) }
   }
 
   package var alarm: String? {
-    guard let unresolved else { return nil }
+    guard let unresolved else {
+      guard standing.isDisputed else { return nil }
+      return "the members' data have differed, and no majority has agreed with the leader since. Start the members "
+        + "that are down, and send TERN CHECK. If those that differed are gone for good, accept the leader's data by "
+        + "sending TERN DISCARD to its followers"
+    }
     let consequence: String =
-      unresolved.replacesData
-      ? "A member that differs sets its files aside, and copies the leader's data"
-      : "No majority agrees with that leader, so nothing is erased. To keep its data, send TERN DISCARD to the members "
-        + "that differ. To keep theirs, TERN HANDOVER to one of them. Decide soon: any other change of the leader "
-        + "has the effect of that handover"
+      standing.isDisputed
+      ? "No majority agrees with that leader, not counting recent copies of its data, so nothing is erased. To keep "
+        + "its data, send TERN DISCARD to the members that differ, or to the other followers if those are gone. To "
+        + "keep theirs, TERN HANDOVER to one of them, and send TERN DISCARD to the members that still differ then. "
+        + "Decide soon: any other change of the leader has the effect of that handover"
+      : "A member that differs sets its files aside, and copies the leader's data"
     return "the members' data differ: \(unresolved.differencesText). \(consequence)"
   }
 

@@ -23,6 +23,8 @@ struct ComparisonFacts {
   var keyCount: Int
   /// Whether an earlier comparison has found a difference that is not resolved.
   var hasAlarm: Bool = false
+  /// The standing of the leader's own data.
+  var standing: DataStanding = DataStanding()
   /// `tern-check-interval`, in milliseconds.
   var checkInterval: Int64
   /// Milliseconds since 1970.
@@ -91,8 +93,9 @@ struct ComparisonLeader {
     let newcomers: [ComparisonLink] = facts.links.filter { !greetedLinks.contains($0.id) }
     guard !newcomers.isEmpty else { return [] }
     greetedLinks = Set(facts.links.map(\.id))
-    if newcomers.contains(where: { $0.id != ComparisonLink.ownID }) { schedule.noteNewcomer(now: facts.now) }
-    return newcomers.map { Delivery(link: $0.id, message: .hello) }
+    let hasNewFollower: Bool = newcomers.contains { $0.id != ComparisonLink.ownID }
+    if hasNewFollower || facts.standing.isDisputed { schedule.noteNewcomer(now: facts.now) }
+    return newcomers.map { Delivery(link: $0.id, message: .hello(isDisputed: facts.standing.isDisputed)) }
   }
 
   private mutating func beginRound(_ facts: ComparisonFacts) -> [Delivery] {

@@ -1,4 +1,5 @@
 internal import TernEngine
+package import TernQuorum
 
 /// A message of the comparison of the members' data. It travels on a follower's replication link, in either direction:
 ///
@@ -11,7 +12,7 @@ package enum ComparisonMessage: Hashable, Sendable {
   // From the leader.
 
   /// This leader takes requests. One of an earlier release would answer them with an error in the stream.
-  case hello
+  case hello(isDisputed: Bool)
   /// Take a snapshot at this position of the stream, and send its sums.
   case begin(round: Int64, time: Int64, bucketCount: Int)
   case list(round: Int64, buckets: [Int])
@@ -24,6 +25,8 @@ package enum ComparisonMessage: Hashable, Sendable {
   case request(ticket: Int64)
   /// A sign of life during a long pass.
   case working(round: Int64)
+  /// Precedes the sums of a member whose data are a copy, or disputed.
+  case standing(round: Int64, DataStanding)
   case sums(round: Int64, [UInt64])
   case keys(round: Int64, KeyListing)
   /// The member has given up. The reason is a predicate, such as "is short of memory".
@@ -38,7 +41,7 @@ extension ComparisonMessage {
   var command: [UInt8] {
     var words: WordWriter = WordWriter()
     switch self {
-    case .hello: words.add("hello")
+    case .hello(let isDisputed): words.add("hello", isDisputed)
     case .begin(let round, let time, let bucketCount): words.add("begin", round, time, bucketCount)
     case .list(let round, let buckets):
       words.add("list", round)
@@ -48,6 +51,7 @@ extension ComparisonMessage {
       words.add(result)
     case .request(let ticket): words.add("request", ticket)
     case .working(let round): words.add("working", round)
+    case .standing(let round, let standing): words.add("standing", round, standing.isCopy, standing.isDisputed)
     case .sums(let round, let sums):
       words.add("sums", round)
       words.add(packing: sums)
@@ -104,6 +108,7 @@ private struct WordWriter {
     }
     add(result.absences.count)
     for absence in result.absences { add(absence.member, absence.reason) }
+    add(result.isDisputed, result.contradictsLeader)
   }
 }
 
@@ -114,7 +119,7 @@ private struct WordReader {
 
   mutating func message() throws -> ComparisonMessage {
     switch try text() {
-    case "hello": return .hello
+    case "hello": return try .hello(isDisputed: trailingFlag())
     case "begin":
       let round: Int64 = try value()
       let time: Int64 = try value()
@@ -127,6 +132,7 @@ private struct WordReader {
       return .result(try result(), ticket: ticket)
     case "request": return try .request(ticket: value())
     case "working": return try .working(round: value())
+    case "standing": return try .standing(round: value(), DataStanding(isCopy: value(), isDisputed: value()))
     case "sums": return try .sums(round: value(), packedNumbers())
     case "keys": return try .keys(round: value(), listing())
     case "declined": return try .declined(round: value(), reason: text())
@@ -145,6 +151,12 @@ private struct WordReader {
   private mutating func value<Value: LosslessStringConvertible>() throws -> Value {
     guard let value: Value = Value(try text()) else { throw Malformed() }
     return value
+  }
+
+  /// Reads a flag that a member of release 0.7.0 does not send.
+  private mutating func trailingFlag() throws -> Bool {
+    if rest.isEmpty { return false }
+    return try value()
   }
 
   /// Reads a count, and then that many elements.
@@ -189,6 +201,8 @@ private struct WordReader {
       try .init(member: words.text(), address: words.text(), keys: words.list { try $0.differingKey() })
     }
     result.absences = try list { try .init(member: $0.text(), reason: $0.text()) }
+    result.isDisputed = try trailingFlag() || !result.hasMajority && !result.differences.isEmpty
+    result.contradictsLeader = try trailingFlag()
     return result
   }
 }

@@ -37,8 +37,12 @@ package struct ComparisonResult: Hashable, Sendable {
   package var equal: [MemberName] = []
   package var differences: [Difference] = []
   package var absences: [Absence] = []
-  /// Whether `equal` includes more than half of the voters.
+  /// Whether `equal` includes more than half of the voters, not counting unconfirmed copies.
   var hasMajority: Bool = false
+  /// This or an earlier comparison has found a difference, and no majority has agreed with a leader since.
+  var isDisputed: Bool = false
+  /// The data are disputed, and nobody but its copies agrees with the leader. The members in `equal` stop serving.
+  var contradictsLeader: Bool = false
 
   static func failure(of member: MemberName, reason: String) -> ComparisonResult {
     ComparisonResult(absences: [Absence(member: member, reason: reason)])
@@ -54,7 +58,8 @@ package struct ComparisonResult: Hashable, Sendable {
   package var summary: String {
     let reasons: String = absences.map { "\($0.member) \($0.reason)" }.joined(separator: "; ")
     if differences.isEmpty, equal.count < 2, !absences.isEmpty { return "not compared: \(reasons)" }
-    let finding: String = differences.isEmpty ? "ok" : differencesText
+    let agreement: String = isDisputed ? "equal, but not confirmed by a majority" : "ok"
+    let finding: String = differences.isEmpty ? agreement : differencesText
     return absences.isEmpty ? finding : "\(finding) (not compared: \(reasons))"
   }
 

@@ -17,6 +17,7 @@ struct ComparisonRound {
   private struct Participant {
     let link: ComparisonLink
     var heardAt: Int64
+    var standing: DataStanding
     var sums: [UInt64]?
     var listing: KeyListing?
     /// Why no further answer is expected.
@@ -39,7 +40,10 @@ struct ComparisonRound {
     keyCount = facts.keyCount
     bucketCount = min(max(64, facts.keyCount / Self.keysPerBucket), DigestJob.bucketCountMax)
     beganAt = facts.now
-    participants = facts.links.map { Participant(link: $0, heardAt: facts.now) }
+    participants = facts.links.map { link in
+      let standing: DataStanding = link.id == ComparisonLink.ownID ? facts.standing : DataStanding()
+      return Participant(link: link, heardAt: facts.now, standing: standing)
+    }
   }
 
   /// Whether every participant has sent its sums.
@@ -49,6 +53,7 @@ struct ComparisonRound {
     guard let index: Int = participants.firstIndex(where: { $0.link.id == link }) else { return }
     switch message {
     case .working(number): break
+    case .standing(number, let standing): participants[index].standing = standing
     case .sums(number, let sums) where sums.count == bucketCount && !isListing: participants[index].sums = sums
     case .keys(number, let listing): participants[index].listing = listing
     case .declined(number, let reason): participants[index].failure = reason
@@ -134,8 +139,31 @@ struct ComparisonRound {
       let reason: String = facts.olderMembers.contains(member) ? "runs another release" : "was not following"
       result.absences.append(.init(member: member, reason: reason))
     }
-    result.hasMajority = facts.voters.count(where: result.equal.contains) > facts.voters.count / 2
+    judge(&result, facts)
     return result
+  }
+
+  /// Decides whether the leader's data are confirmed, disputed or contradicted.
+  ///
+  /// A *witness* is a member with the leader's data whose agreement proves something. A copy would agree with a damaged
+  /// leader too, so it is a witness only if nobody has objected and all voters were asked.
+  private func judge(_ result: inout ComparisonResult, _ facts: ComparisonFacts) {
+    let wasDisputed: Bool = participants.contains(where: \.standing.isDisputed)
+    let isUnanimous: Bool = result.differences.isEmpty && facts.voters.allSatisfy(result.equal.contains)
+    // Without regular comparisons, nothing would ever have confirmed the copies.
+    let trustsCopies: Bool = !wasDisputed && (isUnanimous || facts.checkInterval == 0)
+    let hasOneVoter: Bool = facts.voters.count == 1
+    let copies: [MemberName] = participants.filter(\.standing.isCopy).map(\.link.member)
+    let witnesses: [MemberName] = result.equal.filter { member in
+      trustsCopies || !copies.contains(member) || hasOneVoter && facts.voters.contains(member)
+    }
+    let hasSecondOpinion: Bool = witnesses.count > 1
+    let hasMostVoters: Bool = facts.voters.count(where: witnesses.contains) > facts.voters.count / 2
+    result.hasMajority = hasMostVoters && (hasSecondOpinion || result.differences.isEmpty)
+    result.isDisputed = !result.hasMajority && (wasDisputed || !result.differences.isEmpty)
+    // An instance without a seat must not be able to stop a cluster of one by itself.
+    let hasEnoughOpponents: Bool = !hasOneVoter || result.differences.count > 1
+    result.contradictsLeader = result.isDisputed && !hasSecondOpinion && hasEnoughOpponents
   }
 
   private func difference(of participant: Participant) -> ComparisonResult.Difference {

@@ -19,7 +19,7 @@ package final class MemberComparison: NodePart {
     let completion: (ComparisonResult) -> Void
   }
 
-  package private(set) var findings: ComparisonFindings = ComparisonFindings()
+  package internal(set) var findings: ComparisonFindings = ComparisonFindings()
   /// Messages for the leader, which the node takes after each call.
   var outbox: [ComparisonMessage] = []
   /// The connection over which a leader that compares has sent a message.
@@ -64,10 +64,12 @@ package final class MemberComparison: NodePart {
       if !requests.isEmpty { outbox.append(.request(ticket: lastTicket)) }
     }
     switch message {
+    case .hello(let isDisputed): if isDisputed { findings.noteDispute() }
     case .begin(let round, let time, let bucketCount):
       endRound()
       let new = DigestJob.Subject(round: round, snapshot: engine.takeSnapshot(), time: time, bucketCount: bucketCount)
       subject = new
+      if findings.standing != DataStanding() { outbox.append(.standing(round: round, findings.standing)) }
       begin(DigestJob(new))
     case .list(let round, let buckets):
       guard let subject, subject.round == round, job == nil else { return }
@@ -75,8 +77,8 @@ package final class MemberComparison: NodePart {
     case .result(let result, let ticket):
       endRound()
       isOutvoted = isOutvoted || result.replacesData && result.hasDifference(at: own)
-      conclude(result, upToTicket: ticket)
-    case .hello, .request, .working, .sums, .keys, .declined: break
+      conclude(result, as: own, upToTicket: ticket)
+    case .request, .working, .standing, .sums, .keys, .declined: break
     }
   }
 
@@ -136,11 +138,12 @@ package final class MemberComparison: NodePart {
   }
 
   private func failRequests(of own: MemberName, reason: String) {
-    if !requests.isEmpty { conclude(.failure(of: own, reason: reason), upToTicket: lastTicket) }
+    if !requests.isEmpty { conclude(.failure(of: own, reason: reason), as: own, upToTicket: lastTicket) }
   }
 
-  private func conclude(_ result: ComparisonResult, upToTicket ticket: Int64) {
-    if let news: String = findings.note(result, time: engine.now, steadyTime: steadyTime) { log(.warning, news) }
+  private func conclude(_ result: ComparisonResult, as own: MemberName, upToTicket ticket: Int64) {
+    let news: String? = findings.note(result, as: own, time: engine.now, steadyTime: steadyTime)
+    if let news { log(.warning, news) }
     let answered: [Request] = requests.filter { $0.ticket <= ticket }
     requests.removeAll { $0.ticket <= ticket }
     for request in answered { request.completion(result) }

@@ -62,6 +62,32 @@ extension NodeCore {
     member.tick(as: quorum.configuration.own)
     sendComparisonAnswers()
     leadComparison(in: quorum)
+    applyFindings()
+  }
+
+  /// Called when a full sync has replaced the data, before the quorum machine learns of that.
+  func noteCopiedData(ofEpoch epoch: UInt64) {
+    guard let quorum, offersQuorum else { return }
+    let isFirstSync: Bool = quorum.historyEpoch == 0 && quorum.ancestry.lineage?.firstEpoch == epoch
+    let isFounder: Bool = quorum.machine?.promise.roster?.names.contains(quorum.configuration.own) == true
+    let isFounding: Bool = isFirstSync && (isFounder || quorum.keyCount == 0) && quorum.comparison.findings.alarm == nil
+    quorum.comparison.findings.noteCopy(ofEpoch: epoch, isFounding: isFounding)
+    storeStanding()
+  }
+
+  /// Whether this member refuses its clients, because the other members have different data.
+  var isContradicted: Bool { offersQuorum && quorum?.comparison.findings.isContradicted == true }
+
+  /// Stores the standing of the data, and stops or resumes serving.
+  func applyFindings() {
+    storeStanding()
+    if isContradicted != engine.gates.contains(.contradicted) { updateGates() }
+  }
+
+  private func storeStanding() {
+    guard let quorum, let stored: DataStanding = quorum.machine?.promise.standing else { return }
+    let standing: DataStanding = quorum.comparison.findings.standing
+    if standing != stored { stepQuorum { $0.store(standing) } }
   }
 
   // MARK: messages
@@ -96,7 +122,7 @@ extension NodeCore {
     var facts: ComparisonFacts = ComparisonFacts(
       links: [ComparisonLink(id: ComparisonLink.ownID, member: quorum.configuration.own, address: "")],
       voters: quorum.machine?.membership.names ?? [], dataEnd: dataEnd, committed: committed, keyCount: quorum.keyCount,
-      hasAlarm: quorum.comparison.findings.unresolved != nil,
+      hasAlarm: quorum.comparison.findings.alarm != nil, standing: quorum.comparison.findings.standing,
       checkInterval: Int64(configuration.ternCheckInterval) * 1000, time: now, now: steadyTime)
     // The newest link comes first, in case an earlier one of the same member has not been closed yet.
     for replica in downstream.replicas.reversed() where replica.streams {
@@ -114,12 +140,17 @@ extension NodeCore {
 
   // MARK: replacing the data
 
-  /// `TERN DISCARD`, after a comparison without a majority. Returns false unless this member follows, and has differed.
+  /// `TERN DISCARD`, after a comparison without a majority. The operator thereby chooses the leader's data, so this
+  /// member's next copy of them is a second opinion. Returns false unless this member follows, and has either differed
+  /// or is a copy of disputed data.
   func discardDifferingData() -> Bool {
     guard let quorum, case .following? = comparisonConnection else { return false }
-    let unresolved: ComparisonResult? = quorum.comparison.findings.unresolved
-    guard unresolved?.hasDifference(at: quorum.configuration.own) == true else { return false }
-    copyLeadersData(because: "its data differ from those of the leader, and TERN DISCARD has given them up")
+    let findings: ComparisonFindings = quorum.comparison.findings
+    let hasDiffered: Bool = findings.unresolved?.hasDifference(at: quorum.configuration.own) == true
+    let isDisputedCopy: Bool = findings.standing.isCopy && findings.standing.isDisputed
+    guard hasDiffered || isDisputedCopy else { return false }
+    quorum.comparison.findings.chosenEpoch = quorum.machine?.epoch
+    copyLeadersData(because: "the members' data differ, and TERN DISCARD has chosen those of the leader")
     return true
   }
 

@@ -35,6 +35,7 @@ extension NodeCore {
       engine.log.isActive = true
       downstream.activateBacklog(now: steadyTime)
       outdateCopies(truncation: nil)
+      noteCopiedData(ofEpoch: load.historyEpoch)
       quorumDataReplaced(historyEpoch: load.historyEpoch, membership: load.membership)
     case .cut(let fork, let database, _):
       outdateCopies(truncation: Truncation(end: fork, database: database))

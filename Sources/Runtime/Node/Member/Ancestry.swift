@@ -25,6 +25,8 @@ struct Ancestry {
   var alarm: String?
   /// Whether the member started with keys that belong to no epoch, such as the keys of a former single node.
   var hasOutsideData: Bool = false
+  /// Whether the data were given up, as by `TERN DISCARD`, and only wait to be replaced.
+  var isDiscarded: Bool = false
 
   /// Encodes the ancestry for the field `tern-lineage` of an RDB file, as `<lineage> <settled> <epoch>=<replid> …`.
   /// Returns nil if there is no lineage.
@@ -48,6 +50,7 @@ struct Ancestry {
   mutating func noteMarker(of epoch: UInt64, replid: ReplicationID?, lineage newLineage: Lineage?) {
     lineage = newLineage
     hasOutsideData = false
+    isDiscarded = false
     replids[epoch] = replid
     let firstEpoch: UInt64 = newLineage?.firstEpoch ?? .max
     replids = replids.filter { $0.key >= firstEpoch }

@@ -53,7 +53,9 @@ struct MemberObserver {
       ? configuration.maxmemoryPolicy == .noeviction && budget.exceedsMaxmemory
       : engine.gates.contains(.outOfMemory) && engine.relieveMemory() == .failed
     defect =
-      if engine.gates.contains(.diskError) {
+      if node.isContradicted {
+        Defect(text: "serves nothing, because no other member confirms its data. See the alarm", refusesWrites: true)
+      } else if engine.gates.contains(.diskError) {
         Defect(text: "has a disk that fails. Its log says why", refusesWrites: true)
       } else if isFull {
         Defect(text: "is out of memory. \(node.memoryLimit.remedy)", refusesWrites: true)
@@ -69,6 +71,8 @@ struct MemberObserver {
         Defect(text: "has a disk that does not answer", refusesWrites: isStalled || budget.sample.areWritersWaiting)
       } else if isStalled {
         Defect(text: "waits for a majority to store its writes. Check the disks of the followers", refusesWrites: true)
+      } else if node.coordination?.coordinator.hasRivalFounders == true {
+        nil
       } else if node.quorum?.alarm != nil {
         Defect(text: "keeps data that its leader lacks. Its log and its tern_alarm say why", refusesWrites: false)
       } else {

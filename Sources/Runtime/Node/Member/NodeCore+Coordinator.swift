@@ -152,6 +152,7 @@ extension NodeCore {
       }
     case .recordMembers(let former): recordMembers(restoring: former)
     case .recover: recover(now: now) { _ in }
+    case .discard: giveUpData(because: "This member's cluster of one has no data, so it joins the other instances")
     case .rename:
       quorum.configuration.own = Self.memberID(using: &engine.random)
       stepQuorum { $0.rename(quorum.configuration.own) }
@@ -273,7 +274,7 @@ extension NodeCore {
     guard let quorum, let coordination else { return nil }
     var report: ClusterReport = coordination.coordinator.report(own: status.collections)
     let findings: ComparisonFindings = quorum.comparison.findings
-    report.add(comparisonNotes: findings.notes(steadyTime: steadyTime), dataDiffer: findings.unresolved != nil)
+    report.add(comparisonNotes: findings.notes(steadyTime: steadyTime), dataDiffer: findings.alarm != nil)
     return report
   }
 }

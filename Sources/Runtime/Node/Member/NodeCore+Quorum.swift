@@ -43,11 +43,10 @@ extension NodeCore {
     if !downstream.backlogIsActive { downstream.activateBacklog(now: steadyTime) }
     users?.endReplay(isComplete: true)
     users?.logWasReplaced()
-    if configuration.discovers, !quorum.loaded.isRestored {
-      let belongsToNoEpoch: Bool = quorum.loaded.epoch == 0 && quorum.ancestry.lineage == nil
-      quorum.ancestry.hasOutsideData = belongsToNoEpoch && quorum.keyCount > 0
-    }
-    if quorum.ancestry.hasOutsideData {
+    let belongsToNoEpoch: Bool = quorum.loaded.epoch == 0 && quorum.ancestry.lineage == nil
+    let hasOutsideData: Bool = belongsToNoEpoch && !quorum.loaded.isRestored && quorum.keyCount > 0
+    quorum.ancestry.hasOutsideData = hasOutsideData && configuration.discovers
+    if hasOutsideData, configuration.membersElect {
       let snapshot: Snapshot = engine.takeSnapshot()
       quorum.outsideDigest = DigestJob.digestAllKeys(of: snapshot)
       engine.release(snapshot)

@@ -304,11 +304,19 @@ extension NodeCore {
   /// Returns false, and does nothing, if the member has raised no alarm.
   func discardOwnData() -> Bool {
     guard let quorum, quorum.alarm != nil else { return false }
-    log(.warning, "TERN DISCARD: this member's data will be replaced by its leader's")
+    giveUpData(because: "TERN DISCARD: this member's data will be replaced by its leader's")
+    return true
+  }
+
+  /// Makes this member count as empty. Its data stay in memory and on disk until a full sync sets them aside.
+  func giveUpData(because message: String) {
+    guard let quorum else { return }
+    log(.warning, message)
     quorum.adopt(Ancestry())
+    quorum.ancestry.isDiscarded = true
+    quorum.outsideDigest = nil
     stepQuorum { $0.leaveHistory("its data were discarded") }
     coordination?.nextStep = .min
-    return true
   }
 
   /// Carries out `TERN RECOVER`, by which one member continues the cluster alone after the majority is lost for good.
@@ -342,6 +350,9 @@ extension NodeCore {
     }
     guard leads else { return completion("ERR this member could not be promoted; try again") }
     log(.warning, "TERN RECOVER: this member continues the cluster alone. Writes that only the others had are lost.")
+    // A recovery chooses this member's data, which ends any dispute about them.
+    quorum.comparison.findings = ComparisonFindings()
+    applyFindings()
     let version: QuorumMembership.Version = .init(epoch: epoch, number: answer.membership.version.number + 1)
     append(QuorumMembership(version: version, names: [quorum.configuration.own], copies: 1), completion: completion)
   }

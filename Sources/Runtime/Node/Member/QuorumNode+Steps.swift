@@ -48,6 +48,7 @@ extension QuorumNode {
       position: .init(historyEpoch: loaded.epoch, offset: engine.log.endOffset), membership: loaded.membership,
       plants: plants)
     self.machine = machine
+    comparison.findings = ComparisonFindings(standing: machine.promise.standing)
     point.adopt(settled: loaded.point.settled)
     let distrustReason: String =
       stored == nil ? "this node is new" : "this node has not caught up yet, or may have lost acknowledged writes"
@@ -304,7 +305,7 @@ extension QuorumNode {
   func completed(_ answer: FenceAnswer) -> FenceAnswer {
     var answer: FenceAnswer = answer
     let userCount: Int = (engine.access.authority as? SharedUsers)?.snapshot?.entries.count ?? 0
-    answer.keys = Int64(keyCount + engine.definitionCount + userCount)
+    answer.keys = ancestry.isDiscarded ? 0 : Int64(keyCount + engine.definitionCount + userCount)
     answer.cluster = answer.position.historyEpoch > 0 ? ancestry.lineage?.cluster : nil
     // Only commits after the start of the lineage count, which excludes those that a single node made before other
     // members joined it.

@@ -11,7 +11,8 @@ package import TernReplication
 ///
 /// Version 3 of the format adds the line `owed`, which says that the member has lost data. A file without that line is
 /// still written as version 2. So earlier releases refuse to start on files that have lost data, but can start on all
-/// other files. The line `roster` is written only if the cluster uses discovery.
+/// other files. The line `roster` is written only if the cluster uses discovery, and the lines `copy` and `disputed`
+/// only while they apply (see `DataStanding`).
 package enum QuorumState {
   package static let fileName: String = "tern-quorum.state"
   package static let bytesMax: Int = 64 << 10
@@ -28,6 +29,8 @@ package enum QuorumState {
     var lines: [String] = [version, "member \(member)", "promise \(promise.epoch)", "boots \(promise.boots)"]
     lines.append("disk \(promise.acknowledgesDisk ? 1 : 0)")
     if promise.isLearner { lines.append("learner 1") }
+    if promise.standing.isCopy { lines.append("copy 1") }
+    if promise.standing.isDisputed { lines.append("disputed 1") }
     if let roster = promise.roster { lines.append("roster \(roster.text)") }
     if let owed = promise.owed { lines.append("owed \(owed.historyEpoch) \(owed.offset)") }
     if let clean = promise.cleanEnd {
@@ -89,6 +92,8 @@ package enum QuorumState {
       case ("boots", 2): promise.boots = try number(words[1], orThrow: malformed())
       case ("disk", 2): promise.acknowledgesDisk = words[1] == "1"
       case ("learner", 2): promise.isLearner = words[1] == "1"
+      case ("copy", 2): promise.standing.isCopy = words[1] == "1"
+      case ("disputed", 2): promise.standing.isDisputed = words[1] == "1"
       case ("roster", 4):
         guard let version = QuorumMembership.Version(words[1]), let copies = Int(words[2]),
           let roster = QuorumMembership(version: version, copies: copies, list: words[3])

@@ -63,7 +63,7 @@ extension NodeCore {
     guard quorum != nil || !configuration.ternCluster.isEmpty || hasUniqueWrites else { return }
     guard !holdsNothing || hasMadeRoom else { return }
     if let quorum, !isMixed, syncs.divergence == nil, let leader = quorum.ancestry.leader,
-      leader.cluster == quorum.ancestry.lineage?.cluster,
+      leader.cluster == quorum.ancestry.lineage?.cluster, !quorum.comparison.findings.standing.isDisputed,
       leader.continues(QuorumPosition(historyEpoch: quorum.historyEpoch, offset: engine.log.endOffset))
     {
       return

@@ -65,7 +65,7 @@ final class Checks: NodePart {
   /// The reply of TERN CHECK, and fields of INFO (with the prefix `tern_check_`). Empty before the first result.
   func fields(with comparison: ComparisonFindings?) -> [(String, String)] {
     guard let time: Int64 = [endedAt, comparison?.latestTime].compactMap(\.self).max() else { return [] }
-    let isSound: Bool = files ?? "ok" == "ok" && comparison?.unresolved == nil
+    let isSound: Bool = files ?? "ok" == "ok" && comparison?.alarm == nil
     var fields: [(String, String)] = [
       ("status", isSound ? "ok" : "err"), ("problems", "\(problems + (comparison?.alarmCount ?? 0))"),
       ("time", "\(time / 1000)"),

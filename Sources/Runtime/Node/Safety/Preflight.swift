@@ -1,5 +1,6 @@
 internal import TernEngine
 import TernQuorum
+internal import TernReplication
 
 /// Checks once a second whether this member could vote and lead. The findings reach every doctor with the member's
 /// status.
@@ -33,6 +34,8 @@ struct Preflight {
     MirrorObstacles(node).describe(in: &outlook)
     outlook.dataBytesMax = node.reportedDataBytesMax
     outlook.outsideDigest = node.quorum?.outsideDigest
+    let namesHistory: Bool = outlook.outsideDigest != nil && !node.configuration.discovers
+    outlook.outsideHistory = namesHistory ? "\(node.history.replid)" : nil
     outlook.hasSavePressure = node.isMemoryShort && node.memoryBudget.asksWritersToWait
     directoryProblem = node.checks.directory.problem?.text(isMember: true)
     saveProblem = node.quorum?.following.pressure.defect(now: node.steadyTime)

@@ -130,6 +130,7 @@ package struct NodeStatus {
     if node.loading != nil || node.quorum?.isReady == false { return "this node is loading its data" }
     if node.shutdown.isLeaving { return "this node is stopping" }
     if node.syncs.hidesData { return "this node's data differed from the leader's, so it is copying the leader's data" }
+    if node.isContradicted { return "the members' data differ, and no other member confirms those of this node" }
     if let reason: String = node.mixedCompany { return "this member has left its quorum: \(reason)" }
     if let alarm: String = node.quorum?.alarm { return alarm }
     if let coordinator = node.coordination?.coordinator, coordinator.membersElect {

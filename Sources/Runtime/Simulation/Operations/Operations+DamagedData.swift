@@ -13,6 +13,10 @@ extension Operations {
     let leader: SimulatedNode = try found(instances: 4)
     for node in running { _ = ask(node, "CONFIG", "SET", "tern-check-interval", Self.checkIntervalSeconds) }
     _ = ask(leader, "SET", Self.key, "100")
+    // A comparison confirms the members' copies, which are no second opinion before that.
+    try require(.digest, "a copy is not confirmed", within: 20_000) {
+      running.allSatisfy { $0.core?.quorum?.machine?.promise.standing.isCopy == false }
+    }
     startWorkload()
     let followers: [SimulatedNode] = shuffled(voters.filter { $0 !== leader })
     let standbys: [SimulatedNode] = running.filter { node in !voters.contains { $0 === node } }
@@ -20,10 +24,10 @@ extension Operations {
     case 0: try expectReplacement(of: Array(followers.prefix(1)))
     case 1: try expectReplacement(of: standbys)
     case 2:
-      try expectDispute(afterDamaging: followers)
+      try expectDispute(afterDamaging: followers, verdict: "AT RISK")
       for follower in followers.prefix(1) { _ = ask(follower, "TERN", "DISCARD") }
     default:
-      try expectDispute(afterDamaging: [leader])
+      try expectDispute(afterDamaging: [leader], verdict: "DOWN")
       _ = ask(leader, "TERN", "HANDOVER")
     }
     try require(.convergence, "the alarm does not end", within: 60_000) { running.allSatisfy { alarm(of: $0) == nil } }
@@ -36,15 +40,15 @@ extension Operations {
     try require(.digest, "a member that differs keeps its data", within: 20_000) { nodes.allSatisfy(hasRightValue) }
   }
 
-  private func expectDispute(afterDamaging nodes: [SimulatedNode]) throws(Failure) {
+  private func expectDispute(afterDamaging nodes: [SimulatedNode], verdict: String) throws(Failure) {
     let syncsBefore: [Int?] = running.map { $0.core?.syncs.latest?.number }
     try damageAndAwaitAlarm(nodes)
     world.run(for: 5000)
     guard running.map({ $0.core?.syncs.latest?.number }) == syncsBefore else {
       throw Failure(kind: .digest, text: "data were replaced, although no majority agrees with the leader")
     }
-    guard running.allSatisfy({ ask($0, "TERN", "DOCTOR")?.hasPrefix("AT RISK") == true }) else {
-      throw Failure(kind: .digest, text: "a doctor does not say AT RISK, although the members differ")
+    guard running.allSatisfy({ ask($0, "TERN", "DOCTOR")?.hasPrefix(verdict) == true }) else {
+      throw Failure(kind: .digest, text: "a doctor does not say \(verdict), although the members differ")
     }
   }
 

@@ -53,7 +53,8 @@ struct Warning: Sendable {
 
   private static func safety(_ info: InfoText) -> [Warning] {
     var warnings: [Warning] = []
-    if let alarm = info["tern_alarm"], info.number("tern_check_differing_members") ?? 0 > 0 {
+    let haveMembersDiffered: Bool = info.number("tern_check_differing_members") ?? 0 > 0
+    if let alarm = info["tern_alarm"], haveMembersDiffered || alarm.hasPrefix("the members' data") {
       warnings.append(Warning(id: "alarm", text: "Alarm: \(alarm).", remedy: "TERN DOCTOR"))
     } else if let alarm = info["tern_alarm"] {
       warnings.append(

@@ -47,6 +47,8 @@ package struct CommandError: Error, Hashable, Sendable, CustomStringConvertible 
   private static let codeLengthMax = 32
 
   package static let syntax = CommandError("ERR syntax error")
+  package static let contradicted = CommandError(
+    "MASTERDOWN the members' data differ, and no other member confirms those of this member. See TERN DOCTOR")
   package static let primaryIsDown = CommandError(
     "MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.")
   static let noDebugger = CommandError(
