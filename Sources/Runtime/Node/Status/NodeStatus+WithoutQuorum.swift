@@ -27,12 +27,8 @@ extension NodeStatus {
   private var writeRefusal: String? {
     guard !node.isReplica else { return nil }
     if let diskRefusal { return diskRefusal }
-    if refusesForMemory { return "is out of memory. Delete keys, or give it more memory" }
+    if node.isMemoryFull { return "is out of memory. \(node.memoryLimit.remedy)" }
     return node.engine.gates.contains(.tooFewReplicas) ? "has fewer replicas than min-replicas-to-write" : nil
-  }
-
-  private var refusesForMemory: Bool {
-    node.configuration.maxmemoryPolicy == .noeviction && node.memoryBudget.exceedsMaxmemory
   }
 
   private var failoverRisk: String? {
@@ -59,7 +55,7 @@ extension NodeStatus {
   private var memoryRisk: String? {
     let budget: MemoryBudget = node.memoryBudget
     let nearsLimit: Bool = budget.nearsMaxmemory && node.configuration.maxmemoryPolicy == .noeviction
-    return (nearsLimit || budget.lacksReserve) && !refusesForMemory ? Preflight.memoryDefect : nil
+    return (nearsLimit || budget.lacksReserve) && !node.isMemoryFull ? Preflight.memoryDefect : nil
   }
 
   private var backupRisk: String? {
