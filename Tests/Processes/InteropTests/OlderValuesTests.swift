@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// A program with default settings reads what Tests/Compatibility/DataFiles/values.swift has stored.
-@Suite struct OlderValuesTests {
+@Suite(.long) struct OlderValuesTests {
   @Test func `values of the short calls read back as they were stored`() async throws {
     let folder = try TemporaryDirectory(dataFiles: "c7d93488/values")
     let node = try Node(configuration: .init(directory: folder.path))

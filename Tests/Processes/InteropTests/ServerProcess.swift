@@ -103,7 +103,10 @@ final class ServerProcess: Sendable {
             return Self.serves(reply) ? .done(true) : .missing(reply.text ?? "")
           }
           for _ in 0..<2 {
-            let reply = try await server.connect().send("DBSIZE")
+            let connection = try await server.connect()
+            // Otherwise a member holds the read until it has a leader.
+            if program == .tern { _ = try await connection.send("CLIENT", "DURABILITY", "async") }
+            let reply = try await connection.send("DBSIZE")
             guard Self.serves(reply) else { return .missing(reply.text ?? "") }
             if server.log.dropFirst(logged).contains("Ready to accept connections") { break }
             try await Task.sleep(for: .milliseconds(100))

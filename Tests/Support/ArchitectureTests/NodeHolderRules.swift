@@ -30,7 +30,7 @@ enum NodeHolderRules {
     "bytes", "committedKeyCounts", "continues", "describeCollections", "followers", "getsUsers", "has", "holdsLease",
     "includes", "lacks",
     "finding", "lacksLease", "obstacleReport", "recordReport", "unreadiness", "usersDigest", "withBytes",
-    "fields", "notes",
+    "fields", "notes", "text",
     // These fill in their argument, for INFO.
     "tell", "write",
   ]
