@@ -43,6 +43,13 @@ class Disk:
     def unmount(self) -> None:
         subprocess.run(["umount", self.path], check=True)
 
+    def restore_power(self) -> None:
+        self.unmount()
+        # A new file gets a new loop device. The old device stays shut down while any mount namespace still has it.
+        subprocess.run(["cp", "--sparse=always", self.image, self.image + ".new"], check=True)
+        os.replace(self.image + ".new", self.image)
+        self.mount()
+
     def lose_power(self) -> None:
         descriptor = os.open(self.path, os.O_RDONLY)
         fcntl.ioctl(descriptor, EXT4_IOC_SHUTDOWN, struct.pack("I", WITHOUT_FLUSHING_THE_JOURNAL))
@@ -116,8 +123,7 @@ class Setup:
         self.kill()
         for writer in writers:
             writer.join()
-        self.disk.unmount()
-        self.disk.mount()
+        self.disk.restore_power()
 
 
 def run(title: str, program: str, count: int, is_swift: bool, rounds: int, rng: random.Random) -> None:
