@@ -27,7 +27,8 @@ extension Node {
 
   /// Makes all members of the cluster compare their data at one position of the log, and returns their findings. It
   /// works on any instance. A follower that differs from the leader and a majority copies the leader's data afterwards.
-  /// A leader that no follower agrees with stops serving. See <doc:Durability>.
+  /// A leader that no follower agrees with stops serving. A fresh copy of the leader does not count as agreeing. See
+  /// <doc:Durability>.
   ///
   /// Each member takes a snapshot at the same committed position, and sends digests of it to the leader. The comparison
   /// writes nothing, and neither reads nor writes wait for it. A member uses at most 2 % of a core, so a million short

@@ -1,3 +1,4 @@
+import Foundation
 import SampleSupport
 import TernEngine
 import TestSupport
@@ -56,6 +57,32 @@ import Testing
       }
     }
     try await ServerProcess.kill(replicas + [primary])
+  }
+
+  @Test func `after a restore from its own backup, it takes later writes back from a replica`() async throws {
+    let volume = try TemporaryDirectory()
+    let (backup, unmounted) = (volume.path + "/backup", volume.path + "/unmounted")
+    let first = try await ServerProcess.start(.tern, configuration: Self.unsaved + ["tern-backup-dir \(backup)"])
+    let replica = try await ServerProcess.start(.tern, configuration: ["replicaof 127.0.0.1 \(first.port)"])
+    try await replica.waitForLink(within: .seconds(60))
+    try await first.wait("its backup", within: .seconds(60)) {
+      try await first.ask("INFO").text?.contains("tern_backup_status:ok") == true ? nil : first.log
+    }
+    // So the backup misses the following writes.
+    try FileManager.default.moveItem(atPath: backup, toPath: unmounted)
+    try await write(first, 1...5)
+    try await replica.wait("the data", within: .seconds(60)) {
+      try await replica.ask("DBSIZE") == .integer(5) ? nil : ""
+    }
+    try await first.kill()
+    try? FileManager.default.removeItem(atPath: backup)
+    try FileManager.default.moveItem(atPath: unmounted, toPath: backup)
+    let primary = try await first.restarted()
+    try await primary.wait("the later writes", within: .seconds(60)) {
+      try await primary.ask("DBSIZE") == .integer(5) ? nil : primary.log
+    }
+    #expect(primary.log.contains("Restored the backup") && primary.log.contains("The data are back"), "\(primary.log)")
+    try await ServerProcess.kill([replica, primary])
   }
 
   @Test(arguments: [Case(replica: .redis, isEarly: true), Case(replica: .redis, isEarly: false)])

@@ -74,7 +74,7 @@ extension Coordinator {
         let voters: String = all.filter { lockout.runs.contains($0.run) }.map(\.state.name).joined(separator: ", ")
         notes.append(
           "\(name) could not follow \(voters) after an election, since a new connection fails (\(lockout.reason)). "
-            + "Check masterauth, its user, the certificates and the network.")
+            + "Check the password, its user, the certificates and the network.")
       }
       if other.instance.votes, other.instance.copiesMin > newestMembership.names.count / 2 + 1 {
         notes.append(

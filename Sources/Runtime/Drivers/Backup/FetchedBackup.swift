@@ -20,6 +20,9 @@ final class FetchedBackup: RestoreSink, @unchecked Sendable {
 
   var plan: AOFLoadPlan { AOFLoadPlan(paths: paths, byteCounts: byteCounts) }
 
+  /// The replication history that the snapshot belongs to; nil if it names none.
+  var replicationID: String? { RDBLabel.read(paths[0], fileSystem)?.label.replicationID }
+
   func begin() throws(BackupError) {
     byteCounts = [0, 0]
     files = try FolderStore.fs { () throws(FileSystemError) in

@@ -53,7 +53,11 @@ extension PersistenceDriver {
     let objection: Restoration.Objection? = try restoration.flatMap { restoration throws(StartError) in
       try self.objection(restoration, configuration, ownFile: ownFile)
     }
-    if let restoration, objection == nil { restored = try restore(restoration, configuration) }
+    if let restoration, objection == nil {
+      // A node's own backup lags, so files under other names may have later writes.
+      if restoration.isOwnBackup, !configuration.backup.restoresReadOnly { try refuseIgnoredFiles(configuration) }
+      restored = try restore(restoration, configuration)
+    }
     if restored == nil, !configuration.backup.restoresReadOnly {
       try refuseIgnoredFiles(configuration)
       try load()
@@ -144,13 +148,14 @@ extension PersistenceDriver {
 
   /// After a crash, or if the directory comes from a copy, a single node's own backup may be ahead of its files.
   /// Returns nil if it is not, or if the store cannot be read: the backup then refuses these data later.
+  /// `tern-safe-start no` asks for a rollback to the files.
   private func restoreIfOutdated(
     _ position: BackupClaims.Position, _ claims: BackupClaims, _ restoration: Restoration,
     _ configuration: Configuration
   ) throws(StartError) -> BackupClaims? {
     let settings: BackupSettings = configuration.backup
     guard restoration.isOwnBackup, settings.restoreTo.isEmpty, settings.restoreTimeline.isEmpty,
-      settings.replaces.isEmpty,
+      settings.replaces.isEmpty, configuration.ternSafeStart,
       configuration.ternDurability != .quorum, configuration.replicaof.address == nil, let source = claims.source,
       claims.haveWritten(position)
     else { return nil }
@@ -208,6 +213,9 @@ extension PersistenceDriver {
   {
     do throws(AOFError) { try replay(fetched.plan, configuration, from: fetched.fileSystem) } catch {
       throw BackupError(error.description)
+    }
+    if let outcome = fetched.outcome, outcome.damaged.isEmpty, let id: String = fetched.replicationID {
+      core { $0.noteRestoredPosition(id: id, offset: outcome.plan.end) }
     }
     core.log(
       .notice,

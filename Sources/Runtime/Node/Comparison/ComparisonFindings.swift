@@ -19,7 +19,7 @@ package struct ComparisonFindings {
   private var lastDifference: (result: ComparisonResult, at: Int64)?
 
   private(set) var standing: DataStanding
-  /// Whether this member must not serve, because nobody may have confirmed its side of a dispute.
+  /// Whether this member must not serve, because a dispute is open and no second member confirms its data.
   private(set) var isContradicted: Bool
   /// The epoch whose leader's data an operator has chosen by sending TERN DISCARD to this member.
   var chosenEpoch: UInt64?

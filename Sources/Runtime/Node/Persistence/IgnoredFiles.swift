@@ -6,7 +6,7 @@ package import TernFormats
 package struct IgnoredFiles {
   package struct Finding: Sendable {
     package let file: String
-    /// Names the ways on.
+    /// Says how to proceed.
     package let message: String
   }
 
@@ -66,10 +66,11 @@ package struct IgnoredFiles {
     return logWithoutManifest ?? fileWithOtherName
   }
 
-  /// A member repairs this by itself. An increment is empty until the first manifest names it.
+  /// A member of a cluster is exempt, because it repairs its log by itself.
   private var logWithoutManifest: Finding? {
     guard configuration.appendonly, !configuration.hasFellowMembers, status(log.sealPath) == nil else { return nil }
     let paths: [String] = (try? log.paths(fileSystem)) ?? []
+    // An interrupted first start leaves only an empty increment.
     guard paths.contains(where: { $0.contains(".base.") }),
       let increment: String = paths.first(where: { $0.hasSuffix(".incr.aof") && status($0)?.byteCount ?? 0 > 0 })
     else { return nil }
@@ -115,11 +116,13 @@ package struct IgnoredFiles {
     if logged?.contains(label) == true { return nil }
     // A member gets whatever its log lacks from its leader.
     if isFromMember, configuration.hasFellowMembers { return nil }
-    // An earlier release saves without listing. An older snapshot has been put back on purpose.
+    // Release 0.7.0 does not list its snapshots, so one that the log contains is accepted. But if it is older than a
+    // listed one, the user has put it back on purpose.
     let isInLog: Bool =
       label.replicationID != nil && label.replicationID == loaded.replicationID && label.offset <= loaded.offset
     if isInLog, logged?.contains(where: label.isOlder) != true { return nil }
-    // Without a list, the user's request for a log says that the previous run had one, too.
+    // The list is missing, or Redis may have saved this snapshot. If the user has stated `appendonly yes`, assume that
+    // the log was on then, too.
     if logged == nil || mayHaveForeignWrites, !configuration.isLogByDefault { return nil }
     // A damaged file could not be loaded anyway, and its label may be wrong.
     if (try? RDBAudit.damage(in: configuration.rdbPath, fileSystem)) != nil { return nil }

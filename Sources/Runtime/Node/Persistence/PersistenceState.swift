@@ -207,4 +207,6 @@ struct LoadedData {
   var position: (replid: String, offset: Int64)?
   /// The histories that the files have continued, until the node adopts its history from them.
   var ancestors: [FormerHistory] = []
+  /// The history of a restored backup, and the offset up to which the node has its writes.
+  var restored: FormerHistory?
 }

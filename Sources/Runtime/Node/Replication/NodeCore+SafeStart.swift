@@ -9,7 +9,7 @@ extension NodeCore {
     // DEBUG RELOAD loads data long after the start.
     guard !safeStart.isNoted else { return }
     guard quorum == nil, configuration.replicaof.address == nil else { return safeStart.noteStart(nil) }
-    guard holdsNothing, engine.log.endOffset == 0 else { return protectReplicasAhead() }
+    guard holdsNothing, engine.log.endOffset == 0 else { return protectReplicas(aheadOf: history) }
     safeStart.noteStart(.init(data: .empty(hasLostFiles: configuration.keepsData), time: steadyTime))
   }
 
@@ -17,11 +17,15 @@ extension NodeCore {
   func noteRestore() {
     let isProtected: Bool = quorum == nil && configuration.replicaof.address == nil
     guard isProtected, configuration.backup.restoreTo.isEmpty else { return safeStart.noteStart(nil) }
-    protectReplicasAhead()
+    // The node does not continue the backup's history, but compares its replicas with it.
+    let restored: ReplicationHistory? = persistence.loaded.restored.map {
+      ReplicationHistory.restarted(saved: $0.id, offset: $0.end, newID: history.replid)
+    }
+    protectReplicas(aheadOf: restored ?? history)
   }
 
   /// From now on, replicas keep the writes that the present data lack.
-  private func protectReplicasAhead() {
+  private func protectReplicas(aheadOf history: ReplicationHistory) {
     let point = RestartPoint(history)
     safeStart.noteStart(.init(data: .loaded(point, changeCount: persistence.changeCount), time: steadyTime))
   }
@@ -85,7 +89,7 @@ extension NodeCore {
     log(.warning, hasData ? "The data are back." : "The replica \(source) does not give the data back.")
     becomePrimary(requestedBy: "the safe start")
     // A replica that returns later may have still more.
-    if hasData { protectReplicasAhead() }
+    if hasData { protectReplicas(aheadOf: history) }
     reviewSafeStart()
   }
 }

@@ -80,6 +80,11 @@ extension NodeCore {
   /// Where the data of the files ended; nil if they do not say.
   package var loadedPosition: BackupClaims.Position? { persistence.loaded.position }
 
+  /// The restored data are those of the history `id` at `offset`. A replica that has got further has later writes.
+  package func noteRestoredPosition(id: String, offset: Int64) {
+    persistence.loaded.restored = ReplicationID(id).map { FormerHistory(id: $0, end: offset) }
+  }
+
   /// Restored data belong to no history and to no cluster.
   package func forgetRestoredOrigin() {
     quorum?.loaded = QuorumNode.Loaded(isRestored: true)
