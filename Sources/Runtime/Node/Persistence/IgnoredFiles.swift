@@ -33,9 +33,8 @@ package struct IgnoredFiles {
   package var unusedLog: Finding? {
     // A program without a directory has nothing to do with the files in its working directory.
     let usesDirectory: Bool = !configuration.isEmbedded || configuration.keepsData || configuration.states("dir")
-    guard usesDirectory, !configuration.appendonly, let root: String = logRoot, !isSnapshotNewer(thanLogAt: root) else {
-      return nil
-    }
+    guard usesDirectory, !configuration.appendonly, let root: String = logRoot else { return nil }
+    guard !isOnlyExport(logAt: root), !isSnapshotNewer(thanLogAt: root) else { return nil }
     let files: String = root == log.path(log.manifestName) ? log.appendDirectory : root
     let turnOn: String =
       configuration.isEmbedded
@@ -48,6 +47,12 @@ package struct IgnoredFiles {
         \(turnOn). To keep its data without a log, load it once, and send SAVE just before you stop the node. To start \
         without those writes, move \(files) away
         """)
+  }
+
+  /// BGREWRITEAOF also works while the log is off. It then writes a base without an increment, and promises nothing.
+  private func isOnlyExport(logAt root: String) -> Bool {
+    guard root == log.path(log.manifestName), let paths: [String] = try? log.paths(fileSystem) else { return false }
+    return !paths.contains { $0.hasSuffix(".incr.aof") }
   }
 
   private func isSnapshotNewer(thanLogAt root: String) -> Bool {
