@@ -105,8 +105,11 @@ extension NodeCore {
       leads && quorum?.reviewIsolation(electionTimeout: Int64(configuration.electionTimeout), now: steadyTime) == true
     set(.tooFewReplicas, isIsolated || !isReplica && !inPlace(&downstream) { $0.mayWrite(now: steadyTime) })
     let saveFailed = persistence.refusesWrites
-    set(.diskError, saveFailed || (aof.isOn && !aof.lastWriteSucceeded))
-    if let failure = aof.writeFailure, aof.isOn {
+    let lostLog: String? = lostLogText
+    set(.diskError, saveFailed || lostLog != nil || (aof.isOn && !aof.lastWriteSucceeded))
+    if let lostLog {
+      engine.settings.diskErrorText = "MISCONF This node \(lostLog)"
+    } else if let failure = aof.writeFailure, aof.isOn {
       engine.settings.diskErrorText = "MISCONF Errors writing to the AOF file: \(failure)"
     } else if saveFailed {
       engine.settings.diskErrorText =

@@ -46,10 +46,11 @@ import Testing
     #expect(!diagnosis.contains("full disk"))
   }
 
-  @Test func `a deleted directory is named`() {
+  @Test func `a node whose directory is deleted takes no writes`() {
     world.deleteDirectory(of: node)
     world.run(for: 3000)
-    #expect(diagnosis.hasPrefix("AT RISK: this node has lost appendonly.aof.manifest"))
+    #expect(diagnosis.hasPrefix("DOWN: this node takes no writes, because it has lost appendonly.aof.manifest"))
+    #expect(Terminal(world, to: node)("SET k v").hasPrefix("-MISCONF This node has lost"))
   }
 
   @Test func `a node without memory is down, but stays ready for reads and deletions`() {

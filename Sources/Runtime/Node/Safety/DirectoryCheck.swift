@@ -20,7 +20,8 @@ package struct DirectoryCheck: Sendable {
         "has lost \(name) from its directory. Restart it, so that it gets its data from the others. "
           + "If it cannot save, stop it with SHUTDOWN NOSAVE"
       case .lostFile(let name):
-        "has lost \(name) from its directory. Do not stop it before BGREWRITEAOF has written its data again"
+        "has lost \(name) from its directory. Do not stop it. Make sure that the directory exists, and then write "
+          + "the data again with CONFIG SET appendonly no, followed by CONFIG SET appendonly yes"
       case .unusable(let reason): "cannot use its directory: \(reason)"
       case .readOnly:
         "may not write to its directory\(isMember ? ", so it could not vote" : ""). Check the permissions and the mount"
@@ -61,5 +62,19 @@ package struct DirectoryCheck: Sendable {
   }
 
   /// Called under the node's lock with the result of `run`.
-  package func finish(problem: Problem?, _ node: NodeCore) { node.checks.directory.checked(problem: problem) }
+  package func finish(problem: Problem?, _ node: NodeCore) {
+    let wasLost: Bool = node.lostLogText != nil
+    node.checks.directory.checked(problem: problem)
+    guard wasLost != (node.lostLogText != nil) else { return }
+    if let text: String = node.lostLogText { node.log(.warning, "Writes are refused, because this node \(text).") }
+    node.updateGates()
+  }
+}
+
+extension NodeCore {
+  /// Says that a primary without a quorum appends to a log that the next start would not find; nil if it does not.
+  var lostLogText: String? {
+    guard case .lostFile? = checks.directory.problem, quorum == nil, !isReplica, aof.isOn else { return nil }
+    return checks.directory.problem?.text(isMember: false)
+  }
 }

@@ -7,7 +7,8 @@ internal import TernReplication
 extension NodeStatus {
   /// The verdict, and then one line for each finding.
   var diagnosisWithoutQuorum: [String] {
-    let risks: [String] = [failoverRisk, syncRisk, directoryRisk, memoryRisk, backupRisk].compactMap(\.self)
+    let findings: [String?] = [replicaRisk, failoverRisk, syncRisk, directoryRisk, memoryRisk, backupRisk]
+    let risks: [String] = findings.compactMap(\.self)
     if let refusal: String = writeRefusal {
       return ["DOWN: this node takes no writes, because it \(refusal)."] + risks.map { "This node \($0)." }
     }
@@ -20,6 +21,7 @@ extension NodeStatus {
   /// Why a primary refuses every write, even a deletion, because of its disk.
   var diskRefusal: String? {
     guard !node.isReplica, node.engine.gates.contains(.diskError) else { return nil }
+    if let lostLog: String = node.lostLogText { return lostLog }
     guard let failure: String = node.aof.writeFailure else { return "cannot save to its disk. Its log says why" }
     return "cannot write to its disk (\(oneLine(failure))). Free some space, or repair the disk"
   }
@@ -50,7 +52,13 @@ extension NodeStatus {
     return "acknowledges writes before they are on its disk. Set 'appendfsync always'"
   }
 
-  private var directoryRisk: String? { node.aof.isOn ? node.checks.directory.problem?.text(isMember: false) : nil }
+  private var directoryRisk: String? {
+    node.aof.isOn && node.lostLogText == nil ? node.checks.directory.problem?.text(isMember: false) : nil
+  }
+
+  private var replicaRisk: String? {
+    node.safeStart.waitingReason.map { "lacks writes that a replica has: \($0)" }
+  }
 
   private var memoryRisk: String? {
     let budget: MemoryBudget = node.memoryBudget
