@@ -6,20 +6,21 @@ import Testing
 
 @Suite(.long, .timeLimit(.minutes(5))) struct DeposedLeaderTests {
   @Test(arguments: [false, true])
-  func `its last writes leave its data and its Redis replica, and are set aside`(restarts: Bool) async throws {
+  func `its last writes never reach its Redis replica, leave its data, and are set aside`(restarts: Bool) async throws {
     var (old, others) = try await BusyLeaderTests.startCluster(["tern-election-timeout 3000"])
     let replica = try await ServerProcess.start(.redis)
     try await replica.follow(old.port)
     for command in [["HSET", "h", "f", "1"], ["SET", "k", "kept"]] { #expect(try await !old.ask(command).isError) }
     for other in others { try await other.waitForTrustOnDisk() }
+    try await replica.wait("the committed writes", within: .seconds(60)) {
+      try await replica.ask("GET", "k").text == "kept" ? nil : "not yet"
+    }
     try await ServerProcess.kill(others)
     let tail = [
       ["CLIENT", "DURABILITY", "async"], ["SET", "k", "undone"], ["DEL", "h"], ["WAITAOF", "1", "0", "0"],
     ]
     #expect(try await !old.connect(commandTimeout: .seconds(60)).pipeline(tail).contains { $0.isError })
-    try await replica.wait("the tail", within: .seconds(60)) {
-      try await replica.ask("GET", "k").text == "undone" ? nil : "not yet"
-    }
+    #expect(try await replica.ask("GET", "k").text == "kept")
     if restarts { try await old.kill() } else { old.signal(SIGSTOP) }
     others = [try await others[0].restarted(), try await others[1].restarted()]
     try await others[0].wait("a leader", within: .seconds(60)) {

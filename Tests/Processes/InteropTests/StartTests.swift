@@ -250,7 +250,7 @@ import Testing
     let connection = try await server.connect()
     let changes = [
       ["maxclients", "222"], ["repl-backlog-size", "2mb"], ["save", "100 1 200 2"], ["replica-priority", "7"],
-      ["appendfsync", "always"],
+      ["appendfsync", "no"],
       ["requirepass", "quote\" and \\ and \n"], ["timeout", "17"],
     ]
     for change in changes { _ = try await connection.command("CONFIG", "SET", change[0], change[1]) }

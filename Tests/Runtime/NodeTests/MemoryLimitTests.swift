@@ -106,7 +106,7 @@ struct MemoryLimitTests {
   }
 
   @Test func `writers wait for the disk before its backlog fills a small container`() {
-    let host = FailoverTests.Host { $0.appendonly = true }
+    let host = FailoverTests.Host { ($0.appendonly, $0.appendfsync) = (true, .everysec) }
     host.core.aofStarted(currentBytes: 0, baseBytes: 0, now: host.now)
     host.core.process.memory.systemBytes = 48 * Self.megabyte
     host.tick()

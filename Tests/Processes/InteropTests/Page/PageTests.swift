@@ -31,6 +31,7 @@ struct PageTests {
               .tern,
               configuration: (discovers ? ["tern-join \(members)"] : listed) + [
                 "tern-console \(port + 6)", "tern-console-writes yes", "save ''", "slowlog-log-slower-than 0",
+                "appendonly \(discovers ? "yes" : "no")",
               ], port: port)
           }
         }
