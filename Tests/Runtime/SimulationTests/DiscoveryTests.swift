@@ -79,11 +79,11 @@ import Testing
     #expect(!world.transcript.contains { $0.contains("may be lost") })
   }
 
-  @Test func `too few instances wait and say why, and are ready, so that an ordered start goes on`() throws {
+  @Test func `too few instances wait and say why, and are not ready while they are empty`() throws {
     let world: World = .discovering(2)
     world.run(for: 5000)
     #expect(
-      wait(of: world.nodes[0]) == "2 of 3 instances are running" && world.nodes[0].core?.status.unreadiness == nil)
+      wait(of: world.nodes[0]) == "2 of 3 instances are running" && world.nodes[0].core?.status.unreadiness != nil)
     #expect(
       Terminal(world, to: world.nodes[1])("TERN DOCTOR").hasPrefix(
         "[DOWN: the cluster takes no writes: 2 of 3 instances"))
