@@ -33,7 +33,7 @@ done
 run first -v "$(volume shared)" docker-entrypoint.sh
 eventually 20 inside_of first tern-health
 run second -v "$(volume shared)" docker-entrypoint.sh --port 7000
-refuses second "/data/dump.rdb is in use by the process with pid 1 on host first"
+refuses second "/data/appendonlydir/appendonly.aof is in use by the process with pid 1 on host first"
 ask first 'set kept yes' >/dev/null
 end first TERM
 
