@@ -71,6 +71,6 @@ echo 268435456 >"$work/sys/fs/cgroup/memory.max"
 echo 1000000 >"$work/sys/fs/cgroup/memory.current"
 run limited -v "$(volume limited)" -v "$work/sys:/sys:ro" docker-entrypoint.sh
 eventually 20 inside_of limited tern-health
-says limited "may use 256mb of memory" || broken "the memory limit is not in the log" "$(log_of limited)"
+says limited "the data may take 170.67M" || broken "the memory limit is not in the log" "$(log_of limited)"
 ask limited 'info memory' | tr -d '\r' | grep -x total_system_memory:268435456 | sed 's/^/  /' || broken "INFO does not know the memory limit"
 end limited TERM
