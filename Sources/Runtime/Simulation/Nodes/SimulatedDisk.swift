@@ -6,7 +6,7 @@ internal import TernNode
 /// The files of a simulated node, on a disk in memory. Like a real one, it loses data at a power failure; faults and
 /// damage are injected.
 struct SimulatedDisk {
-  private static let directory = "/data"
+  static let directory: String = "/data"
   private static let snapshotPath = "/data/dump.rdb"
   private static let promisePath = "/data/tern-quorum.state"
   private static let bytesMax = 64 << 20

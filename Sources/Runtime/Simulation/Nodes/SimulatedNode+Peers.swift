@@ -31,9 +31,11 @@ extension SimulatedNode {
       if let connection = peerLinks.removeValue(forKey: link) { world.close(connection, byClient: true) }
     case .announce(let view): peers = view.nodes
     case .checkDirectory(let check):
-      if let core {
-        check.finish(problem: check.run(on: disk.files.base, isWritable: true, room: disk.isFull ? 0 : nil), core)
-      }
+      var problem: DirectoryCheck.Problem? = check.run(
+        on: disk.files.base, isWritable: true, room: disk.isFull ? 0 : nil)
+      // The disk keeps the files in its own directory, also if the configuration names none.
+      if case .lostFile? = problem, check.directory != SimulatedDisk.directory { problem = nil }
+      if let core { check.finish(problem: problem, core) }
     case .discover:
       let answer: [ServerAddress]? = world.discovery(self)?.map { ServerAddress(host: World.address($0), port: port) }
       later {
