@@ -23,7 +23,10 @@ import Testing
       (try? String(contentsOfFile: log, encoding: .utf8)) == "started\n" ? .done(true) : .missing("no output")
     }
     try await listener.close()
-    #expect(LoopbackPort.trouble(with: port) == nil)
+    // Such a child also holds the listener until its exec. Ours would hold it for as long as it runs.
+    _ = try await waitUntil("the port to be free", within: .seconds(20)) { () -> Attempt<Bool> in
+      LoopbackPort.trouble(with: port).map { .missing($0) } ?? .done(true)
+    }
     #expect(child.isRunning)
   }
 
