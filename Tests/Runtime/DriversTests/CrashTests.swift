@@ -26,12 +26,6 @@ import Testing
     }
 
     var turns: [CrashWorkload.Turn] { CrashWorkload.turns(expiring: self != .rdbOnly) }
-
-    /// With the log off, an interrupted BGREWRITEAOF leaves files that look like a log. The node refuses to ignore
-    /// them, so this does what its error asks for.
-    func discardExport(on disk: MemoryFileSystem) {
-      if self == .rdbOnly { try? disk.remove("/data/appendonlydir/appendonly.aof.manifest") }
-    }
   }
 
   /// The moment between two operations.
@@ -125,7 +119,6 @@ import Testing
         if let known = digests[contents] {
           digest = known
         } else {
-          mode.discardExport(on: disk)
           let node = try SteppedNode(disk, now: moment.now, mode.edit)
           try node.start()
           digest = node.digest
@@ -264,7 +257,6 @@ import Testing
       for loss in [Loss.nothing, .everythingUnsynced] {
         let copy = disk.base.copy()
         loss.happen(to: copy, number)
-        mode.discardExport(on: copy)
         let again = try SteppedNode(copy, now: node.now, mode.edit)
         do throws(StartError) {
           try again.start()

@@ -91,6 +91,34 @@ import Testing
     for _ in 0..<2 { #expect(try run(start(.defaultLog)) == digest) }
   }
 
+  @Test(arguments: [true, false])
+  func `the old log stays outdated until the rewrite that switches it on again is complete`(savesFirst: Bool) throws {
+    let node = try start(.defaultLog)
+    let client = try SteppedNode.Client(node)
+    let switchOn = ["CONFIG", "SET", "appendonly", "yes"]
+    let commands = [["SET", "a", "1"], ["CONFIG", "SET", "appendonly", "no"], ["SET", "b", "2"]]
+    for command in commands + (savesFirst ? [["SAVE"], switchOn] : [switchOn, ["SAVE"]]) {
+      client.send([command])
+      // The base is never written.
+      for part in [PersistenceDriver.Part.log, .save, .log, .save] { node.step(part) }
+    }
+    let afterCrash = try TemporaryDirectory()
+    for name in try folder.names("") {
+      try FileManager.default.copyItem(atPath: folder.file(name), toPath: afterCrash.file(name))
+    }
+    node.driver.shutdown()
+    let error = #expect(throws: StartError.self) { try start(.defaultLog, in: afterCrash) }
+    #expect(error?.message.contains("saved while the log was off") == true)
+    // The shutdown has completed the rewrite.
+    #expect(try run(start(.defaultLog)) == node.digest)
+  }
+
+  @Test func `the files of BGREWRITEAOF are no log while the log is off`() throws {
+    try run(start(.memory), "SET a 1", "BGREWRITEAOF")
+    #expect(try folder.names("appendonlydir").contains("appendonly.aof.manifest"))
+    try run(start(.memory))
+  }
+
   @Test func `a server without files may start beside the log of one that runs`() throws {
     let owner = try start(.defaultLog)
     try run(start(.memory))

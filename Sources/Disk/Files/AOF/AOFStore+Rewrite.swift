@@ -150,7 +150,10 @@ extension AOFStore {
   }
 
   /// Installs the new base. If this throws, the rewrite is over, and the old files still load.
-  package mutating func finishRewrite(_ finished: AOFRewrite) throws(AOFError) {
+  ///
+  /// - Parameter isExport: The log is off, so nothing will be appended. The manifest then never lists an increment,
+  ///   which tells such files from a log. Increments are counted from 1 again, as in Redis.
+  package mutating func finishRewrite(_ finished: AOFRewrite, isExport: Bool = false) throws(AOFError) {
     guard let rewrite, rewrite === finished, let tail else {
       throw AOFError(.misuse, file: finished.path, "The rewrite of the append-only file was cancelled")
     }
@@ -181,6 +184,7 @@ extension AOFStore {
       }
       var replaced = manifest
       replaced.supersede(with: base, upTo: tail.increment)
+      if isExport { (replaced.increments, replaced.incrementSequence) = ([], 0) }
       let error = try persist(replaced)
       manifest = replaced
       if let error { throw AOFError(error, "Fail to fsync AOF directory \(configuration.directoryName)") }
@@ -207,24 +211,15 @@ extension AOFStore {
     rewriteBaseByteCount = currentByteCount
     index?.superseded(before: tail.increment.name)
     removeHistory()
+    if isExport { discard(tail) }
   }
 
-  /// After the rewrite of a log that is not continued: the base stands alone, and increments are counted from 1 again,
-  /// as in Redis.
-  package mutating func endWithBase() throws(AOFError) {
-    guard let tail, tail.byteCount == 0, rewrite == nil, manifest.base != nil, manifest.increments == [tail.increment]
-    else { return }
-    var ended = manifest
-    ended.increments = []
-    ended.incrementSequence = 0
-    let error = try persist(ended)
-    manifest = ended
-    self.tail = nil
+  /// Closes and removes an increment that no manifest lists.
+  private mutating func discard(_ unlisted: Tail) {
+    tail = nil
     index?.reset()
-    try? tail.file.close()
-    // A manifest that names it may come back with the power.
-    if let error { throw AOFError(error, "Fail to fsync AOF directory \(configuration.directoryName)") }
-    try? fileSystem.remove(configuration.path(tail.increment.name))
+    try? unlisted.file.close()
+    try? fileSystem.remove(configuration.path(unlisted.increment.name))
   }
 
   /// Cancels the current rewrite. Its writer may still be writing, to a file that is removed.

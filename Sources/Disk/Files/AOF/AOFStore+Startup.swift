@@ -24,7 +24,7 @@ extension AOFStore {
       manifest: try readManifest(fileSystem, configuration) ?? AOFManifest())
   }
 
-  static func readManifest(
+  package static func readManifest(
     _ fileSystem: any FileSystem, _ configuration: Configuration
   ) throws(AOFError) -> AOFManifest? {
     let path = configuration.path(configuration.manifestName)

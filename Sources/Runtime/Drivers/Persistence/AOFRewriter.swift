@@ -28,6 +28,7 @@ final class AOFRewriter {
   private let mailbox: Mailbox<AOFWriter.Message>
   private let fileSystem: any FileSystem
   private let locks: DataFileLocks
+  private let snapshots: LoggedSnapshotRecorder
   private let isStepped: Bool
   private(set) var rewrite: Rewrite?
   var request: Request?
@@ -36,8 +37,9 @@ final class AOFRewriter {
   init(
     _ files: AOFFiles, _ appender: AOFAppender, _ syncer: AOFSyncer, _ worker: Worker,
     _ mailbox: Mailbox<AOFWriter.Message>,
-    _ fileSystem: any FileSystem, _ locks: DataFileLocks, isStepped: Bool
+    _ fileSystem: any FileSystem, _ locks: DataFileLocks, snapshots: LoggedSnapshotRecorder, isStepped: Bool
   ) {
+    self.snapshots = snapshots
     (self.files, self.appender, self.syncer) = (files, appender, syncer)
     (self.worker, self.mailbox) = (worker, mailbox)
     (self.fileSystem, self.locks, self.isStepped) = (fileSystem, locks, isStepped)
@@ -186,8 +188,8 @@ final class AOFRewriter {
     }
   }
 
-  /// BGREWRITEAOF while the append-only file is off. Writes a base and a manifest with the present data, and an empty
-  /// increment. `appendonly yes` replaces them, and a start with it loads them.
+  /// BGREWRITEAOF while the append-only file is off. Writes a base with the present data, and its manifest.
+  /// `appendonly yes` replaces them, and a start with it loads them.
   func rewriteDetached() {
     guard rewrite == nil, files.recovery.restartAt == nil else { return }
     var begun: RDBJob?
@@ -291,14 +293,15 @@ final class AOFRewriter {
     guard self.rewrite != nil else { return }
     self.rewrite = nil
     do throws(AOFError) {
-      try files.store?.finishRewrite(rewrite.base)
-      if rewrite.isDetached { try files.store?.endWithBase() }
+      try files.store?.finishRewrite(rewrite.base, isExport: rewrite.isDetached)
     } catch {
       return rewriteOver(rewrite.job, error.message, isDetached: rewrite.isDetached)
     }
     files.recovery.restartFailures = 0
     files.printNotices()
+    let wasStarting: Bool = core.get(false) { $0.aof.isStarting }
     rewriteOver(rewrite.job, nil, isDetached: rewrite.isDetached)
+    if wasStarting { snapshots.recordIfLogIsOn() }
     files.solvedIfHealthy()
   }
 

@@ -37,8 +37,7 @@ final class AOFWriter: @unchecked Sendable {
 
   init?(
     _ core: CoreAccess, _ fileSystem: any FileSystem, _ doorbell: Doorbell, _ written: WrittenOffset,
-    _ locks: DataFileLocks,
-    isStepped: Bool = false
+    _ locks: DataFileLocks, snapshots: LoggedSnapshotRecorder, isStepped: Bool = false
   ) {
     self.core = core
     self.doorbell = doorbell
@@ -51,7 +50,8 @@ final class AOFWriter: @unchecked Sendable {
     files = AOFFiles(core, written, AOFLogIndex(fileSystem))
     syncer = AOFSyncer(files, syncWorker, mailbox)
     appender = AOFAppender(files, syncer)
-    rewriter = AOFRewriter(files, appender, syncer, baseWorker, mailbox, fileSystem, locks, isStepped: isStepped)
+    rewriter = AOFRewriter(
+      files, appender, syncer, baseWorker, mailbox, fileSystem, locks, snapshots: snapshots, isStepped: isStepped)
     if isStepped { return }
     thread = BackgroundThread { [unowned self] in run() }
     guard thread != nil else {

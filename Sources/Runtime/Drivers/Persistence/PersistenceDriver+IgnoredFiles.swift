@@ -37,15 +37,6 @@ extension PersistenceDriver {
     printNotices(try configuration.aside(fileSystem).keep(paths, because: reason, now: core.now()))
     for path in paths { try fileSystem.remove(path) }
   }
-
-  /// Call this only if the log has the data of the present snapshot, or later ones. Blocks.
-  func recordSnapshotAsLogged(_ configuration: Configuration) {
-    do throws(FileSystemError) {
-      try LoggedSnapshots(fileSystem, configuration).record()
-    } catch {
-      core.log(.warning, "Cannot record that the log has the data of \(configuration.dbfilename): \(error)")
-    }
-  }
 }
 
 extension StartError {

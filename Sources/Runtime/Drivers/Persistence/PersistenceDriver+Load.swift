@@ -152,7 +152,7 @@ extension PersistenceDriver {
       }
     }
     return { [self, store, log = scan.log, database = scan.databaseIndex] () throws(StartError) in
-      recordSnapshotAsLogged(configuration)
+      loggedSnapshots.record()
       if log.replicationID != nil { aof?.files.index.adopt(log.increments) }
       if let start: Int64 = log.marks.first, let bytes: [UInt8] = aof?.files.index.readToEnd(from: start) {
         core { $0.adoptLoadedCheckpoints(log, log: bytes) }

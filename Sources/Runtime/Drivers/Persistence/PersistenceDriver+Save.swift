@@ -20,7 +20,7 @@ extension PersistenceDriver {
   func write(_ job: RDBJob, _ configuration: Configuration) throws(StartError) -> (keys: Int, bytes: Int) {
     try locks.lock(.snapshot, configuration)
     do throws(FileSystemError) {
-      if configuration.appendonly { try LoggedSnapshots(fileSystem, configuration).record(next: job) }
+      try loggedSnapshots.announce(job)
       let isWrapped = configuration.rdbcompression == .lz4
       let saver = try RDBFileSaver(
         fileSystem, path: configuration.rdbPath, number: FileClock.processID, isCompressed: isWrapped)
@@ -38,7 +38,7 @@ extension PersistenceDriver {
       }
       try saver.finish()
       // The previous snapshot leaves the list, so that the node notices if somebody puts it back.
-      if configuration.appendonly { recordSnapshotAsLogged(configuration) }
+      loggedSnapshots.recordIfLogIsOn()
       pace.ended(keys: encoder.keys, bytes: saver.byteCount)
       if encoder.holdsFieldExpiries {
         core.log(.notice, "The RDB contains hash fields that expire; Redis can load it from version 7.4 on")

@@ -20,6 +20,7 @@ package final class PersistenceDriver: @unchecked Sendable {
   private var isOver = false
   private var inspections: [EndSignal] = []
   let locks: DataFileLocks
+  let loggedSnapshots: LoggedSnapshotRecorder
   private let isStepped: Bool
   let doorbell = Doorbell()
   let written = WrittenOffset()
@@ -49,6 +50,7 @@ package final class PersistenceDriver: @unchecked Sendable {
     self.fileSystem = fileSystem
     self.isStepped = isStepped
     locks = DataFileLocks(core, fileSystem)
+    loggedSnapshots = LoggedSnapshotRecorder(core, fileSystem)
   }
 
   deinit { shutdown() }
@@ -92,7 +94,9 @@ package final class PersistenceDriver: @unchecked Sendable {
       if isOver { return false }
       if threads != nil { return true }
       guard let saver = Worker(isStepped: isStepped, yields: true) else { return false }
-      guard let aof = AOFWriter(core, fileSystem, doorbell, written, locks, isStepped: isStepped) else {
+      let writer: AOFWriter? = AOFWriter(
+        core, fileSystem, doorbell, written, locks, snapshots: loggedSnapshots, isStepped: isStepped)
+      guard let aof = writer else {
         saver.end()
         return false
       }
@@ -141,8 +145,8 @@ package final class PersistenceDriver: @unchecked Sendable {
     switch effect {
     case .startAOF:
       threads?.aof.post(.start)
-      // On the saver's thread, so that it follows a save that began while the log was off.
-      threads?.saver.run { self.recordSnapshotAsLogged(self.core.get(Configuration()) { $0.configuration }) }
+      // A full sync stores the primary's snapshot, and a replica must be able to start before its log has those data.
+      threads?.saver.run { self.loggedSnapshots.recordIfLogIsOn() }
     case .stopAOF: threads?.aof.post(.stop)
     case .rewriteAOF: threads?.aof.post(.rewrite)
     case .reloadLog(let end): if let aof = threads?.aof { aof.post(.run { self.reloadLog(upTo: end, aof.files) }) }

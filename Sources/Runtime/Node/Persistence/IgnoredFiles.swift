@@ -49,10 +49,10 @@ package struct IgnoredFiles {
         """)
   }
 
-  /// BGREWRITEAOF also works while the log is off. It then writes a base without an increment, and promises nothing.
+  /// BGREWRITEAOF also works while the log is off. Its manifest then lists no increment, and promises nothing.
   private func isOnlyExport(logAt root: String) -> Bool {
-    guard root == log.path(log.manifestName), let paths: [String] = try? log.paths(fileSystem) else { return false }
-    return !paths.contains { $0.hasSuffix(".incr.aof") }
+    guard root == log.path(log.manifestName) else { return false }
+    return (try? AOFStore.readManifest(fileSystem, log))?.increments.isEmpty == true
   }
 
   private func isSnapshotNewer(thanLogAt root: String) -> Bool {
