@@ -46,6 +46,62 @@ import Testing
     #expect(#expect(throws: TernError.self) { try restored("key", from: location, at: .distantPast) }?.code == .storage)
   }
 
+  /// Runs a node that writes `value`, until its backup has that.
+  private func write(_ value: String, in directory: TemporaryDirectory, backingUpTo backup: String) async throws {
+    let node: Node = try started(directory) { $0.backup = .init(to: .folder(backup)) }
+    defer { node.stop() }
+    try await awaitBackup(node)
+    try await node.keyspace.set("key", value)
+  }
+
+  @Test func `a node without its files does not start empty if its backup is gone, too`() async throws {
+    let (directory, volume) = (try TemporaryDirectory(), try TemporaryDirectory())
+    let (backup, unmounted) = (volume.file("backup"), volume.file("unmounted"))
+    try await write("kept", in: directory, backingUpTo: backup)
+    try FileManager.default.moveItem(atPath: backup, toPath: unmounted)
+    for name in try directory.names() where !name.hasPrefix(".") {
+      try FileManager.default.removeItem(atPath: directory.file(name))
+    }
+    let error = #expect(throws: TernError.self) { try started(directory) { $0.backup = .init(to: .folder(backup)) } }
+    #expect(error?.message.contains("Mount its volume again") == true)
+    try FileManager.default.moveItem(atPath: unmounted, toPath: backup)
+    let node: Node = try started(directory) { $0.backup = .init(to: .folder(backup)) }
+    defer { node.stop() }
+    #expect(try await node.keyspace.get("key", as: String.self) == "kept")
+  }
+
+  @Test func `the own backup is not restored beside a log under another name`() async throws {
+    let (directory, volume) = (try TemporaryDirectory(), try TemporaryDirectory())
+    try await write("kept", in: directory, backingUpTo: volume.path)
+    let error = #expect(throws: TernError.self) {
+      try started(directory) {
+        $0.backup = .init(to: .folder(volume.path))
+        $0.text = "appenddirname other"
+      }
+    }
+    #expect(error?.message.contains("under other names") == true)
+  }
+
+  @Test(arguments: [true, false])
+  func `older files give way to the backup, unless they are a deliberate rollback`(isDeliberate: Bool) async throws {
+    let (directory, volume) = (try TemporaryDirectory(), try TemporaryDirectory())
+    let copy = try TemporaryDirectory()
+    let first: Node = try started(directory) { $0.backup = .init(to: .folder(volume.path)) }
+    try await awaitBackup(first)
+    try await first.keyspace.set("key", "earlier")
+    for name in try directory.names() {
+      try FileManager.default.copyItem(atPath: directory.file(name), toPath: copy.file(name))
+    }
+    try await first.keyspace.set("key", "later")
+    first.stop()
+    let node: Node = try started(copy) {
+      $0.backup = .init(to: .folder(volume.path))
+      if isDeliberate { $0.text = "tern-safe-start no" }
+    }
+    defer { node.stop() }
+    #expect(try await node.keyspace.get("key", as: String.self) == (isDeliberate ? "earlier" : "later"))
+  }
+
   @Test(arguments: ["real/new/", "./real//new", "real/../real/new/.", "link/new"])
   func `a first start recognizes its own backup under another spelling`(spelling: String) throws {
     let folder: TemporaryDirectory = try TemporaryDirectory()

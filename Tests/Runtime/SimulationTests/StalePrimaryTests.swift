@@ -85,6 +85,7 @@ import Testing
     pair.world.run(for: 30_000)
     #expect(pair.counters == ["30", "10"])
     #expect(pair.ask(pair.primary, "INFO replication").contains("rolled back by CONFIG SET tern-safe-start no"))
+    #expect(pair.ask(pair.primary, "TERN DOCTOR").contains("AT RISK: this node lacks writes that a replica has"))
     #expect(pair.ask(pair.primary, "CONFIG SET tern-safe-start no") == "OK")
     try pair.settle()
     #expect(pair.counters == ["30", "30"])

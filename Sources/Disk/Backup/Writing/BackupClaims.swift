@@ -132,6 +132,13 @@ package struct BackupClaims: Hashable, Sendable {
     place = newPlace
   }
 
+  /// Returns whether the node has seen a backup at `location`.
+  package func hasSeenBackup(at location: String) -> Bool {
+    var moved: BackupClaims = self
+    moved.move(to: location)
+    return moved.sighting != nil
+  }
+
   /// Returns whether the node was writing the backup from the loaded data before it restarted. Only then can the backup
   /// be ahead of the node's files, so only then is it worth listing the store for `areOutdated`.
   package func haveWritten(_ loaded: Position) -> Bool {

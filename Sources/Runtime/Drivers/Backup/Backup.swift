@@ -53,7 +53,7 @@ final class Backup: Sendable {
 struct BackupClaimsFile: Sendable {
   private let fileSystem: any FileSystem
   /// nil for a node without persistence, whose data end with the process.
-  private let path: String?
+  let path: String?
 
   init(_ fileSystem: any FileSystem, _ configuration: Configuration) {
     self.fileSystem = fileSystem

@@ -133,6 +133,7 @@ extension PersistenceDriver {
           throw BackupError("there is a backup, but it cannot be read. It is damaged, or encrypted with another key")
         }
         guard target.moment != nil || !restoration.isOwnBackup else {
+          try refuseVanishedBackup(configuration)
           core.log(.warning, "There is no backup in \(restoration.location) yet. The node starts empty.")
           return nil
         }
@@ -142,6 +143,15 @@ extension PersistenceDriver {
     } catch {
       throw StartError("Cannot restore from \(restoration.location): \(error)")
     }
+  }
+
+  /// A mount point without its volume looks like a backup that has not begun yet.
+  private func refuseVanishedBackup(_ configuration: Configuration) throws(BackupError) {
+    let file: BackupClaimsFile = BackupClaimsFile(fileSystem, configuration)
+    guard let path: String = file.path, file.read().hasSeenBackup(at: configuration.backup.directory) else { return }
+    throw BackupError(
+      "this node has written a backup there, which is gone. Mount its volume again. To start empty instead, remove "
+        + path)
   }
 
   // MARK: outdated files
