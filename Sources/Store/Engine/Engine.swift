@@ -88,7 +88,8 @@ package final class Engine {
     /// With `tern-durability quorum`, only the leader may serve reads, except for connections that accept Redis's
     /// guarantees.
     package static let notLeader = Self(rawValue: 1 << 9)
-    /// A primary that has started empty while a replica has data. Even PING is refused, so that sentinels fail over.
+    /// A primary that has started empty, or with older data than a replica has. Even PING is refused, so that sentinels
+    /// fail over.
     package static let emptyStart = Self(rawValue: 1 << 10)
     /// A primary that has lost its data, but serves its clients. Sentinels must consider it down, and promote its
     /// replica.

@@ -29,7 +29,7 @@ import Testing
 
   @Test func `in the loaded history, only changes after the loaded position count`() {
     #expect(lead(Self.loaded, 300) == nil)
-    #expect(lead(Self.loaded, 301) == .complete)
+    #expect(lead(Self.loaded, 301) == .superset)
     #expect(lead(Self.loaded, 900, past: ReplicaPast(dataEnd: 300, ancestors: [])) == nil)
   }
 
@@ -41,7 +41,7 @@ import Testing
   }
 
   @Test func `a descendant is protected unless it has followed this start, or has changed nothing`() {
-    #expect(leadOfDescendant(of: Self.loaded, fork: 300, dataEnd: 310) == .complete)
+    #expect(leadOfDescendant(of: Self.loaded, fork: 300, dataEnd: 310) == .superset)
     #expect(leadOfDescendant(of: Self.loaded, fork: 290, dataEnd: 310) == .longer)
     #expect(leadOfDescendant(of: Self.loaded, fork: 290, dataEnd: 295) == .forked)
     #expect(leadOfDescendant(of: Self.loaded, fork: 290, dataEnd: 290) == nil)

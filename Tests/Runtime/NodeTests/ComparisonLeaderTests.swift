@@ -97,7 +97,7 @@ private struct Scene {
 
   @Test(
     arguments: [
-      // A copy is no second opinion, whichever of the two leads.
+      // Data that were copied from the damaged member do not confirm it, whichever of the two leads.
       ("abc", [1, 1, 2], "b", "", "contradicted"), ("abc", [1, 1, 2], "a", "", "contradicted"),
       ("abc", [1, 2, 2], "", "", "contradicted"), ("abc", [1, 2, nil], "", "", "contradicted"),
       ("abc", [1, 1, 2], "c", "abc", "majority"), ("abc", [1, 1, 1, 2], "b", "a", "majority"),

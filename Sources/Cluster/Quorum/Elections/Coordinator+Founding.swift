@@ -43,6 +43,15 @@ struct Founding: Sendable {
   }
 }
 
+/// What a founder brings to the first election, from worst to best.
+private enum FoundingData: Comparable {
+  case empty
+  /// Keys from a backup. With a fixed list of members, all keys count as these.
+  case restored
+  /// Keys from a time as a single node. They are at least as recent as those that others have restored from its backup.
+  case writtenAlone
+}
+
 extension Coordinator {
   /// How long the set of instances must stay unchanged before a founding or a recovery. Discovery is repeated during
   /// this time, and may reveal more instances.
@@ -145,12 +154,11 @@ extension Coordinator {
   /// Whether a voter must lose the first election however long its log is, because another voter has better data. The
   /// logs of instances that have run alone are unrelated, and a long log may have left no keys.
   func lacksFoundingData(_ voter: PeerStatus) -> Bool {
-    func rank(_ status: PeerStatus) -> Int {
-      guard status.state.report.keys > 0 else { return 0 }
-      // A node's own keys are at least as recent as those that the other founders have restored from its backup.
-      return discovers && status.outlook.outsideDigest != nil ? 2 : 1
+    func data(of status: PeerStatus) -> FoundingData {
+      guard status.state.report.keys > 0 else { return .empty }
+      return discovers && status.outlook.outsideDigest != nil ? .writtenAlone : .restored
     }
-    return statuses.allSatisfy(\.state.isBlank) && eligible.contains { rank($0) > rank(voter) }
+    return statuses.allSatisfy(\.state.isBlank) && eligible.contains { data(of: $0) > data(of: voter) }
   }
 
   /// Whether this instance may vote for a founding with these founders.

@@ -6,7 +6,7 @@ import TernWire
 // only 7.4 can read such hashes. So the RDB declares the format of 7.4 in its first bytes. An older Redis stops reading
 // there, closes the connection and asks again. Then it gets the hashes without the times.
 //
-// The stream has the same problem, which `FieldExpiryFilter` describes. A replica that has not shown its age is
+// The stream has the same problem, which `FieldExpiryFilter` describes. A replica whose version is still unknown is
 // disconnected before the first transaction that an old one would discard, and is tested with a full sync.
 extension DownstreamMachine {
   /// The capability of a Tern replica that reads them as Redis does. Redis ignores unknown capabilities.

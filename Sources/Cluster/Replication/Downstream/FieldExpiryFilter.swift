@@ -10,7 +10,7 @@ struct FieldExpiryFilter: Sendable {
   /// A longer key may need one more digit for its length, so one of the two names always gives the right total.
   private static let readNames: [String] = ["MGET", "EXISTS"]
 
-  /// Otherwise it is unknown whether the replica has the commands, and they stay as they are.
+  /// True if the replica is known to lack these commands. False while its version is unknown: they then stay unchanged.
   let replacesCommands: Bool
   /// The incomplete header with which the previous bytes have ended.
   private var withheld: [UInt8] = []

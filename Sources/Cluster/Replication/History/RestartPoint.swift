@@ -10,7 +10,7 @@ package struct RestartPoint: Sendable {
   /// How a replica's data relate to those with which the primary started.
   package enum Lead: Hashable, Sendable {
     /// The replica has all of those data, and later writes.
-    case complete
+    case superset
     /// Each has writes that the other lacks, and the replica's log is the longer one.
     case longer
     /// Each has writes that the other lacks, and the primary's log is at least as long.
@@ -29,7 +29,8 @@ package struct RestartPoint: Sendable {
   package init(_ history: ReplicationHistory) {
     offset = history.ancestors.last?.end ?? 0
     ancestors = history.ancestors
-    // Files do not say why an id has changed. Between two ids of this address, no other node has been the primary.
+    // Files do not record whether an id ended with a restart or a failover. But if consecutive ids were all created at
+    // this address, no other node was the primary in between, so those changes were restarts.
     let ownCount: Int = ancestors.reversed().prefix { history.origin.map($0.id.isOfAddress) ?? false }.count
     restartCount = max(1, ownCount)
   }
@@ -50,7 +51,7 @@ package struct RestartPoint: Sendable {
       guard let index: Int = ancestors.lastIndex(where: { $0.id == theirs.id }) else { continue }
       let fork: Int64 = min(theirs.end, ancestors[index].end)
       guard index >= ancestors.count - restartCount, dataEnd > fork else { return nil }
-      if fork == offset { return .complete }
+      if fork == offset { return .superset }
       return dataEnd > offset ? .longer : .forked
     }
     return dataEnd > 0 && history.isOfEarlierStart(replica.id, isSameAddress: isSameAddress) ? .unrelated : nil

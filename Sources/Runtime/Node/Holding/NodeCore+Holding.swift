@@ -125,9 +125,9 @@ extension NodeCore {
   func updateHolding() {
     if quorum != nil { return updateQuorumHolding() }
     let mayWaitForDisk: Bool = aof.isOn && aof.lastWriteSucceeded && !isReplica
-    let withSavedRole: Int64 = process.roleSaves.heldFrom ?? .max
-    guard mayWaitForDisk else { return release(upTo: withSavedRole) }
-    release(upTo: min(withSavedRole, configuration.appendfsync == .always ? aof.syncedOffset : aof.heldFrom ?? .max))
+    let roleSaveLimit: Int64 = process.roleSaves.heldFrom ?? .max
+    guard mayWaitForDisk else { return release(upTo: roleSaveLimit) }
+    release(upTo: min(roleSaveLimit, configuration.appendfsync == .always ? aof.syncedOffset : aof.heldFrom ?? .max))
   }
 
   private func updateQuorumHolding() {

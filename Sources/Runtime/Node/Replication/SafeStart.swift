@@ -105,7 +105,7 @@ final class SafeStart: NodePart {
   func noteNewPrimary(isReclaim: Bool, changeCount: Int64) {
     reason = nil
     guard !isReclaim, start != nil else { return }
-    let isCopied: Bool = hasTakenNoWrite(changeCount) && waiting.values.allSatisfy { $0.lead == .complete }
+    let isCopied: Bool = hasTakenNoWrite(changeCount) && waiting.values.allSatisfy { $0.lead == .superset }
     hasUniqueWrites = !waiting.isEmpty && !isCopied
     start = nil
   }
@@ -144,7 +144,7 @@ final class SafeStart: NodePart {
         && !isMonitoredBySentinel(now: now)
       hasData = !downstream.saysItIsEmpty(id) && !hasOnlyKeepalives
       guard hasData || age < Self.sentinelMilliseconds else { return nil }
-      lead = .complete
+      lead = .superset
     case .loaded(let point, _):
       let past: ReplicaPast? = downstream.past(of: id)
       guard let found = point.lead(of: replica, past: past, isSameAddress: isSameAddress, over: history) else {
@@ -186,11 +186,11 @@ final class SafeStart: NodePart {
     let isEmpty: Bool = isUnchanged && start?.isEmpty == true
 
     let mayReclaim: Bool = isUnchanged && !hasReclaimFailed && !(isEmpty && isMonitored)
-    let best: Waiter? = asking.filter { $0.hasData && $0.lead == .complete }.max { $0.offset < $1.offset }
+    let best: Waiter? = asking.filter { $0.hasData && $0.lead == .superset }.max { $0.offset < $1.offset }
     let source: ServerAddress? = mayReclaim ? best?.address : nil
     func shouldBePromoted(_ waiter: Waiter) -> Bool {
       guard isMonitored, source == nil, waiter.hasData else { return false }
-      let isBetter: Bool = waiter.lead == .complete || waiter.lead == .longer
+      let isBetter: Bool = waiter.lead == .superset || waiter.lead == .longer
       return isEmpty || isBetter && waiter.isEarly && age < Self.failoverMilliseconds
     }
     let awaitsPromotion: Bool = asking.contains(where: shouldBePromoted)

@@ -13,7 +13,7 @@ extension Operations {
     let leader: SimulatedNode = try found(instances: 4)
     for node in running { _ = ask(node, "CONFIG", "SET", "tern-check-interval", Self.checkIntervalSeconds) }
     _ = ask(leader, "SET", Self.key, "100")
-    // A comparison confirms the members' copies, which are no second opinion before that.
+    // Data that a member has copied from the leader count as independent only after a comparison has confirmed them.
     try require(.digest, "a copy is not confirmed", within: 20_000) {
       running.allSatisfy { $0.core?.quorum?.machine?.promise.standing.isCopy == false }
     }

@@ -69,7 +69,8 @@ extension Database {
   /// memory. Input from clients is checked when it is parsed.
   @inline(__always)
   package func checkSize(_ name: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer) throws(CommandError) {
-    // Short values fill the `KeyJournal` long before the memory, and the transaction then has a savepoint.
+    // Short writes need no check until there are so many that the transaction has switched from its `KeyJournal` to a
+    // savepoint of the heap, which `isTracking` shows.
     if name.count | value.count > 1024 || table.heap.state.pointee.isTracking {
       try WriteLimit.check(max(name.count, value.count), in: self)
     }

@@ -7,7 +7,7 @@
 /// - **The memory of the process** (`WriteLimit`) applies all the time. Until its commit, a transaction holds the old
 ///   values, the new ones, and its effects for the log. So it may need far more than the data grow by.
 ///
-/// Callers do not ask about writes of a primary or a file, which must be applied whatever they need.
+/// Writes that are replayed from the primary or from a file are exempt, because a node must not skip them.
 package struct GrowthGuard {
   /// A small write may end this far beyond the limit, as a single command may. Otherwise the data would stay just below
   /// the limit, and the node would refuse every script without reporting that it is full.
@@ -38,13 +38,15 @@ package struct GrowthGuard {
 
   /// Why the open transaction must be undone instead of committed; nil if it may stay, or cannot be undone.
   @inline(__always)
-  package var refusalOfCommit: CommandError? { heap.liveBytes > heapBytesMax ? excess ?? overflow : overflow }
+  package var refusalOfCommit: CommandError? {
+    heap.liveBytes > heapBytesMax ? dataLimitError ?? processMemoryError : processMemoryError
+  }
 
   /// Why the open transaction must be stopped and undone now, whatever it would do next; nil if it may go on.
   @inline(__always)
-  package var overflow: CommandError? {
+  package var processMemoryError: CommandError? {
     guard let start: Int = engine.hostTransaction.restorable?.heldBytes else { return nil }
-    return heldBytes &- start > WriteLimit.floor ? overflowOfLargeTransaction : nil
+    return heldBytes &- start > WriteLimit.floor ? errorOfLargeTransaction : nil
   }
 
   /// The memory that a transaction can increase before its commit.
@@ -58,12 +60,12 @@ package struct GrowthGuard {
   /// catches the error.
   @inline(never)
   func checkProgress() throws(CommandError) {
-    guard let error: CommandError = overflow else { return }
+    guard let error: CommandError = processMemoryError else { return }
     engine.hostTransaction.failure = error
     throw error
   }
 
-  private var excess: CommandError? {
+  private var dataLimitError: CommandError? {
     @inline(never) get {
       guard let start: Int = engine.hostTransaction.restorable?.liveBytes, !mayEvict else { return nil }
       let bytesMax: Int = start > heapBytesMax ? start : heapBytesMax + Self.toleratedBytes
@@ -71,7 +73,7 @@ package struct GrowthGuard {
     }
   }
 
-  private var overflowOfLargeTransaction: CommandError? {
+  private var errorOfLargeTransaction: CommandError? {
     @inline(never) get {
       let growth: Int = heap.bytesAfterCommit - (engine.hostTransaction.restorable?.liveBytes ?? 0)
       // No eviction makes room for more than the whole limit.

@@ -118,7 +118,9 @@ extension Scripts {
       return reject(record, refusal)
     }
     if flags.contains(.write) {
-      if run.hasWritten, let refusal = GrowthGuard(engine).overflow, !run.isReplayed { return stop(for: refusal) }
+      if run.hasWritten, let refusal = GrowthGuard(engine).processMemoryError, !run.isReplayed {
+        return stop(for: refusal)
+      }
       self.run?.hasWritten = true
       engine.willChange(call)
     }

@@ -285,7 +285,7 @@ final class Scripts {
     // A script may pass the limit of the data if it says so, or calls only commands that run while memory is full.
     let addsData: Bool = CommandFlags(rawValue: session.hot.pointee.commandFlags).contains(.denyOOM)
     let heedsLimit: Bool = addsData && !run.flags.contains(.allowOOM)
-    guard let reason: CommandError = heedsLimit ? refusal : GrowthGuard(engine).overflow else { return nil }
+    guard let reason: CommandError = heedsLimit ? refusal : GrowthGuard(engine).processMemoryError else { return nil }
     self.run?.isUndone = true
     return CommandError("\(Self.reasonToUndo(reason)) script: \(name(of: run))")
   }
