@@ -70,6 +70,27 @@ import Testing
     #expect(try await node.keyspace.get("key", as: String.self) == "kept")
   }
 
+  @Test func `the files of BGREWRITEAOF do not keep a node without a log from restoring`() async throws {
+    let (directory, volume) = (try TemporaryDirectory(), try TemporaryDirectory())
+    func start() throws -> Node {
+      try started(directory) {
+        $0.backup = .init(to: .folder(volume.path))
+        $0.persistence = .snapshots
+      }
+    }
+    let first: Node = try start()
+    try await awaitBackup(first)
+    try await first.keyspace.set("key", "kept")
+    first.stop()
+    try FileManager.default.moveItem(atPath: directory.file("dump.rdb"), toPath: directory.file("base"))
+    try directory.write(try directory.read("base"), to: "appendonlydir/appendonly.aof.1.base.rdb")
+    let manifest = "file appendonly.aof.1.base.rdb seq 1 type b\n"
+    try directory.write(Array(manifest.utf8), to: "appendonlydir/appendonly.aof.manifest")
+    let node: Node = try start()
+    defer { node.stop() }
+    #expect(try await node.keyspace.get("key", as: String.self) == "kept")
+  }
+
   @Test func `the own backup is not restored beside a log under another name`() async throws {
     let (directory, volume) = (try TemporaryDirectory(), try TemporaryDirectory())
     try await write("kept", in: directory, backingUpTo: volume.path)

@@ -46,7 +46,7 @@ struct Founding: Sendable {
 /// What a founder brings to the first election, from worst to best.
 private enum FoundingData: Comparable {
   case empty
-  /// Keys from a backup. With a fixed list of members, all keys count as these.
+  /// Keys from a backup. With a fixed list of members, every founder that has keys gets this rank.
   case restored
   /// Keys from a time as a single node. They are at least as recent as those that others have restored from its backup.
   case writtenAlone

@@ -152,7 +152,7 @@ extension AOFStore {
   /// Installs the new base. If this throws, the rewrite is over, and the old files still load.
   ///
   /// - Parameter isExport: The log is off, so nothing will be appended. The manifest then never lists an increment,
-  ///   which tells such files from a log. Increments are counted from 1 again, as in Redis.
+  ///   which distinguishes an export from a log. Increments are counted from 1 again, as in Redis.
   package mutating func finishRewrite(_ finished: AOFRewrite, isExport: Bool = false) throws(AOFError) {
     guard let rewrite, rewrite === finished, let tail else {
       throw AOFError(.misuse, file: finished.path, "The rewrite of the append-only file was cancelled")

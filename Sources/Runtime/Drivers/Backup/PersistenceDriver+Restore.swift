@@ -85,10 +85,13 @@ extension PersistenceDriver {
   /// A file that cannot be examined counts, so that loading reports it.
   private func ownFile(_ configuration: Configuration) -> String? {
     let files: AOFStore.Configuration = configuration.aofStore
-    return [configuration.rdbPath, files.path(files.manifestName), FilePaths.join(files.directory, files.fileName)]
-      .first { path in
-        do { return try fileSystem.status(of: path) != nil } catch { return true }
-      }
+    var paths: [String] = [configuration.rdbPath]
+    if !IgnoredFiles(fileSystem, configuration).hasOnlyExport {
+      paths += [files.path(files.manifestName), FilePaths.join(files.directory, files.fileName)]
+    }
+    return paths.first { path in
+      do { return try fileSystem.status(of: path) != nil } catch { return true }
+    }
   }
 
   private func saveRestored(_ configuration: Configuration) throws(StartError) {

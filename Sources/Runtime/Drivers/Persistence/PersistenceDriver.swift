@@ -145,7 +145,8 @@ package final class PersistenceDriver: @unchecked Sendable {
     switch effect {
     case .startAOF:
       threads?.aof.post(.start)
-      // A full sync stores the primary's snapshot, and a replica must be able to start before its log has those data.
+      // After a full sync, the log is on but outdated. The snapshot is listed anyway, so that a replica can start after
+      // a crash during the rewrite.
       threads?.saver.run { self.loggedSnapshots.recordIfLogIsOn() }
     case .stopAOF: threads?.aof.post(.stop)
     case .rewriteAOF: threads?.aof.post(.rewrite)

@@ -24,7 +24,15 @@ package struct IgnoredFiles {
 
   /// The manifest, or the single file of Redis 6 and earlier.
   private var logRoot: String? {
-    [log.path(log.manifestName), FilePaths.join(log.directory, log.fileName)].first { status($0)?.isDirectory == false }
+    guard !hasOnlyExport else { return nil }
+    let roots: [String] = [log.path(log.manifestName), FilePaths.join(log.directory, log.fileName)]
+    return roots.first { status($0)?.isDirectory == false }
+  }
+
+  /// BGREWRITEAOF also works while the log is off. Its manifest then lists no increment. No write was acknowledged
+  /// because of these files, so they do not count as the node's data while the log stays off.
+  package var hasOnlyExport: Bool {
+    !configuration.appendonly && (try? AOFStore.readManifest(fileSystem, log))?.increments.isEmpty == true
   }
 
   // MARK: before loading
@@ -34,7 +42,7 @@ package struct IgnoredFiles {
     // A program without a directory has nothing to do with the files in its working directory.
     let usesDirectory: Bool = !configuration.isEmbedded || configuration.keepsData || configuration.states("dir")
     guard usesDirectory, !configuration.appendonly, let root: String = logRoot else { return nil }
-    guard !isOnlyExport(logAt: root), !isSnapshotNewer(thanLogAt: root) else { return nil }
+    guard !isSnapshotNewer(thanLogAt: root) else { return nil }
     let files: String = root == log.path(log.manifestName) ? log.appendDirectory : root
     let turnOn: String =
       configuration.isEmbedded
@@ -47,12 +55,6 @@ package struct IgnoredFiles {
         \(turnOn). To keep its data without a log, load it once, and send SAVE just before you stop the node. To start \
         without those writes, move \(files) away
         """)
-  }
-
-  /// BGREWRITEAOF also works while the log is off. Its manifest then lists no increment, and promises nothing.
-  private func isOnlyExport(logAt root: String) -> Bool {
-    guard root == log.path(log.manifestName) else { return false }
-    return (try? AOFStore.readManifest(fileSystem, log))?.increments.isEmpty == true
   }
 
   private func isSnapshotNewer(thanLogAt root: String) -> Bool {
@@ -98,7 +100,8 @@ package struct IgnoredFiles {
       // Only a node's own snapshot has a lock file, and not one that waits there to be restored.
       let isSnapshot: Bool = name.hasSuffix(".rdb") && status(FilePaths.join(directory, ".\(name).lock")) != nil
       let manifest: String? = (try? fileSystem.entries(of: path))?.first { $0.hasSuffix(".aof.manifest") }
-      let isLog: Bool = manifest?.hasPrefix("temp-") == false
+      let isExport: Bool = path == log.appendDirectory && hasOnlyExport
+      let isLog: Bool = manifest?.hasPrefix("temp-") == false && !isExport
       guard isSnapshot || isLog else { continue }
       return Finding(
         file: manifest.map { FilePaths.join(path, $0) } ?? path,

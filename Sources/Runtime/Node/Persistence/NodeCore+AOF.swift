@@ -22,6 +22,8 @@ extension NodeCore {
 
   package func aofStopped() {
     aof.stopped()
+    // A lost file belonged to the log that has ended, and must not make the next log refuse writes.
+    if case .lostFile? = checks.directory.problem, quorum == nil { checks.directory.checked(problem: nil) }
     data.cancelTruncation()
     downstream.onDisk = nil
     stopLoggingIfUnused()

@@ -72,7 +72,7 @@ package struct DirectoryCheck: Sendable {
 }
 
 extension NodeCore {
-  /// Says that a primary without a quorum appends to a log that the next start would not find; nil if it does not.
+  /// Why writes are refused after the log was deleted, worded to follow "This node"; nil if it was not deleted.
   var lostLogText: String? {
     guard case .lostFile? = checks.directory.problem, quorum == nil, !isReplica, aof.isOn else { return nil }
     return checks.directory.problem?.text(isMember: false)

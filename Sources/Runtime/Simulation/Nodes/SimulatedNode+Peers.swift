@@ -33,7 +33,7 @@ extension SimulatedNode {
     case .checkDirectory(let check):
       var problem: DirectoryCheck.Problem? = check.run(
         on: disk.files.base, isWritable: true, room: disk.isFull ? 0 : nil)
-      // The disk keeps the files in its own directory, also if the configuration names none.
+      // The simulated disk always uses one directory, so a check of another one would wrongly report a lost file.
       if case .lostFile? = problem, check.directory != SimulatedDisk.directory { problem = nil }
       if let core { check.finish(problem: problem, core) }
     case .discover:
