@@ -64,6 +64,8 @@ class Service(lab.Cluster):
         environment.update(
             TERN_CLUSTER_JOIN=",".join("%s:%d" % address for address in self.node_addresses()), TERN_PORT=str(self.node(host)[1]),
             TERN_DIRECTORY=path, TERN_PASSWORD=self.password, SWIFT_BACKTRACE="enable=no")
+        # The directories end with their instances, so a stopped voter never returns to its seat.
+        environment["TERN_TEXT"] = "tern-keep-seat no"
         if host not in self.nodes:
             environment["TERN_CLUSTER_VOTES"] = "no"
         with open(path + ".events", "w") as events:
