@@ -22,7 +22,6 @@ let package = Package(
     .trait(
       name: "Tracing",
       description: "Spans of what is forwarded, and of full syncs, go to swift-distributed-tracing."),
-    .trait(name: "TLS", description: "Has no effect: TLS is always available."),
     .trait(name: "Configuration", description: "A node is set up from swift-configuration's ConfigReader."),
   ],
   dependencies: [

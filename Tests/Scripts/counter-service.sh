@@ -24,7 +24,7 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 # The sentinels' ports lie 20000 above the nodes': these are all below those that the system gives to clients. A hang ends after the limit.
 if ! PROGRAM=$program TMPDIR=$work BASE_PORT=${BASE_PORT:-11000} time_limited 600 \
-  "$root/Samples/CounterService/rolling-restart.sh" "${1:-1}"; then
+  "$root/Tests/Processes/CounterService/rolling-restart.sh" "${1:-1}"; then
   for log in "$work"/*/log-*; do
     [ -e "$log" ] || continue
     printf '%s\n' "-- $(basename "$log")"
