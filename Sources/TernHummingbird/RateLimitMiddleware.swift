@@ -1,5 +1,6 @@
 public import HTTPTypes
 public import Hummingbird
+internal import Logging
 internal import Tern
 public import TernServices
 
@@ -18,11 +19,12 @@ public struct RateLimitMiddleware<Context: RequestContext>: RouterMiddleware {
   /// Creates a middleware that counts requests against `limiter`.
   ///
   /// - Parameters:
-  ///   - admitsWithoutLeader: whether to admit requests while no leader can be reached; otherwise they get status 503.
+  ///   - admitsWithoutLeader: whether to admit a request that cannot be counted, because no leader can be reached or
+  ///     the store fails in another way. By default it gets status 503, so that an outage does not lift the limit.
   ///   - client: returns the client whose limit a request counts against, or `nil` to exempt the request. Behind a
   ///     proxy, take the client's address from a header that the proxy sets.
   public init(
-    _ limiter: RateLimiter, admitsWithoutLeader: Bool = true, client: @escaping @Sendable (Request, Context) -> String?
+    _ limiter: RateLimiter, admitsWithoutLeader: Bool = false, client: @escaping @Sendable (Request, Context) -> String?
   ) {
     self.limiter = limiter
     self.admitsWithoutLeader = admitsWithoutLeader
@@ -30,7 +32,7 @@ public struct RateLimitMiddleware<Context: RequestContext>: RouterMiddleware {
   }
 
   /// Counts the request against its client's limit. Passes the request to `next` if it is allowed, and otherwise throws
-  /// an HTTP error with status 429.
+  /// an HTTP error with status 429, or 503 if the request cannot be counted.
   public func handle(
     _ request: Request, context: Context, next: (Request, Context) async throws -> Response
   ) async throws -> Response {
@@ -39,7 +41,9 @@ public struct RateLimitMiddleware<Context: RequestContext>: RouterMiddleware {
     do {
       decision = try await limiter.take(client)
     } catch let error as TernError {
-      guard admitsWithoutLeader else { throw error.asHTTPError(context) }
+      context.logger.notice("a request cannot be counted against its rate limit: \(error.message)")
+      // The handler has not run, so the client may retry even if the outcome of the count is unknown.
+      guard admitsWithoutLeader else { throw HTTPError(.serviceUnavailable) }
       return try await next(request, context)
     }
     guard decision.isAllowed else {
