@@ -28,13 +28,12 @@ public struct Cache<Value: Codable & Sendable>: Sendable {
   /// Returns the cached value for `key`. If there is none, one task in the cluster computes the value, and all other
   /// callers wait for the result.
   ///
-  /// A hit reads this instance's own data, so on a follower an invalidation takes effect a few milliseconds late. On a
+  /// A hit is a linearizable read of this instance's own data, like `store.get`, and usually needs no network. On a
   /// `RedisClusterKeyspace`, each call asks the server. A miss costs two writes besides the computation: the first
   /// takes a lock for the value, and the second stores the value and frees the lock.
   ///
-  /// Once an invalidation has reached this instance, no new call here gets the result of a computation that began
-  /// before the invalidation. On the instance that calls ``invalidate(tag:)`` or ``remove(_:)``, this holds as soon as
-  /// that method returns.
+  /// After ``invalidate(tag:)`` or ``remove(_:)`` has returned, no new call on any instance gets the result of a
+  /// computation that began before the invalidation.
   ///
   /// The value's lock has a fixed lease of ten seconds. If the computing instance crashes, the other callers wait about
   /// 13 seconds, a lease and a quarter, before one of them computes the value. This wait begins when an instance first
@@ -49,8 +48,8 @@ public struct Cache<Value: Codable & Sendable>: Sendable {
   ///   - compute: computes the value. It keeps running if the calling task is cancelled, because other tasks may also
   ///     be waiting for it. In an actor, it may use the actor's state through `self`.
   /// - Throws: an error of `compute`, which every waiting task on this instance receives, while a task that waits on
-  ///   another instance tries the computation next; a `TernError` if the request fails, such as `unavailable` while
-  ///   there is no leader.
+  ///   another instance tries the computation next; a `TernError` if the request fails, such as `stale` or
+  ///   `unavailable` while this instance cannot reach a leader.
   public func value(
     for key: some KeyspaceBytes, tags: [String] = [],
     @_inheritActorContext compute: @escaping @Sendable () async throws -> Value
@@ -93,8 +92,8 @@ public struct Cache<Value: Codable & Sendable>: Sendable {
   /// Invalidates all values with this tag, including values that are being computed. This takes constant time, however
   /// many values have the tag.
   ///
-  /// After this method has returned, no new request on this instance gets the result of a computation that began
-  /// earlier. On any other instance, this holds once the invalidation has been replicated there.
+  /// After this method has returned, no new request on any instance gets the result of a computation that began
+  /// earlier.
   public func invalidate(tag: String) async throws {
     let command = InvalidateTag(
       cache: name, tag: ModuleKeys.inner(Bytes(tag)), lifetime: Int(lifetime.wholeMilliseconds))

@@ -35,7 +35,7 @@ struct NodeServiceStore: ServiceStore {
   nonisolated(nonsending) func entry(for key: Bytes, tags: [String], inCache name: Bytes) async throws -> (
     CacheEntry?, Int64
   ) {
-    try await store.read(.local) { db in (try db.cacheEntry(CacheKeys(name), key), db.unixMilliseconds) }
+    try await store.read(.leader) { db in (try db.cacheEntry(CacheKeys(name), key), db.unixMilliseconds) }
   }
 
   nonisolated(nonsending) func use(_ session: UseSession) async throws -> Bytes? {

@@ -1,6 +1,7 @@
 internal import Tern
 
-/// Where the services keep their data: in a node, or on a Redis Cluster. Reads may be slightly out of date.
+/// Where the services keep their data: in a node, or on a Redis Cluster. `entry` and `use` are linearizable. The other
+/// reads may be out of date, so they only serve as hints.
 protocol ServiceStore: LockStore {
   /// The longest pause of an idle worker between two looks at its queue.
   var pollInterval: Duration { get }
