@@ -24,11 +24,12 @@ extension Leader {
         guard usesSnapshot else { return try await leader.reply(to: request.word("TIMEOUT").word("1")) }
         // The loop waits for an index, so that the caller gets that error at the limit.
         return try await node.read(.leader, within: left, database: database) { db -> Result<Reply, TernError> in
+          defer { db.keepRun() }
           do throws(TernError) { return .success(try db.execute(request)) } catch { return .failure(error) }
         }.get()
       } catch let error as TernError {
         let isBuilding: Bool = error.code == .loading && error.serverCode == "TRYAGAIN"
-        let needsSnapshot: Bool = !usesSnapshot && leads && error.message == "Timeout limit was reached"
+        let needsSnapshot: Bool = !usesSnapshot && leads && error.isSearchTimeout
         guard isBuilding || needsSnapshot, node.clock.now + .milliseconds(20) < end else { throw error }
         if isBuilding { try await node.clock.sleep(for: .milliseconds(10)) }
         usesSnapshot = true

@@ -214,15 +214,16 @@ extension Node {
 
   /// `write` without its type.
   @usableFromInline
-  func enterWriting(
-    _ database: Int, isUndoable: Bool, _ fileID: StaticString, _ line: UInt, _ body: (borrowing Writer) throws -> Void
-  ) throws {
+  func enterWriting(_ database: Int, _ fileID: StaticString, _ line: UInt, _ body: (borrowing Writer) throws -> Void)
+    throws
+  {
     let site = CallSite(fileID, line)
     if let unwaited { unwaited.noteClosure(at: site) }
-    try enter(writes: true, isUndoable: isUndoable || closures.slotCheck == .refuse, at: site) { engine in
+    // A closure that cannot throw must be undoable too, since it may hide an error with `try?`.
+    try enter(writes: true, isUndoable: true, at: site) { engine in
       try closures.checkingOwnData("write", site) { tracker in
         let writer = try Writer(engine, database, coder: coder, tracker: tracker)
-        try body(writer)
+        try engine.runDiscardably { try body(writer) }
       }
     }
   }
@@ -309,16 +310,24 @@ extension Node {
 extension Reader: KeyspaceReading {
   /// Runs an encoded command on this reader's database, and returns its reply.
   public borrowing func execute(_ request: KeyspaceRequest) throws(TernError) -> Reply {
-    if let trace { return try trace.execute(request, database: database.index, tracker: direct.tracker) }
-    return try request.run(
-      database.engine, database: database.index, mayWrite: false, tracker: direct.tracker, inClosure: true)
+    do throws(TernError) {
+      if let trace { return try trace.execute(request, database: database.index, tracker: direct.tracker) }
+      return try request.run(
+        database.engine, database: database.index, mayWrite: false, tracker: direct.tracker, inClosure: true)
+    } catch {
+      throw noteFailure(ofCommand: error)
+    }
   }
 }
 
 extension Writer: KeyspaceWriting {
   /// Runs an encoded command on this writer's database, as part of its transaction, and returns the reply.
   public borrowing func execute(_ request: KeyspaceRequest) throws(TernError) -> Reply {
-    try request.run(
-      database.engine, database: database.index, mayWrite: true, tracker: reader.direct.tracker, inClosure: true)
+    do throws(TernError) {
+      return try request.run(
+        database.engine, database: database.index, mayWrite: true, tracker: reader.direct.tracker, inClosure: true)
+    } catch {
+      throw reader.noteFailure(ofCommand: error)
+    }
   }
 }

@@ -344,9 +344,8 @@ public final class Node: Service, Sendable {
 
   /// Runs `body` as one transaction, on the caller's thread: clients, replicas and the log see all of its changes or
   /// none. If `body` throws, everything is undone and the log does not grow. Being able to undo costs a copy of the
-  /// path to each key that `body` changes, and nothing if `body` cannot throw. The call returns when the write is
-  /// applied on this node. In a cluster, use `transaction` instead, which works on every instance and waits for the
-  /// quorum.
+  /// path to each key that `body` changes. The call returns when the write is applied on this node. In a cluster, use
+  /// `transaction` instead, which works on every instance and waits for the quorum.
   ///
   /// - Throws: errors of `body`; ``TernError/Code/readOnly``, ``TernError/Code/refused``, ``TernError/Code/loading``,
   ///   ``TernError/Code/noSuchDatabase``, ``TernError/Code/notRunning``, ``TernError/Code/reentrant``.
@@ -356,20 +355,7 @@ public final class Node: Service, Sendable {
     database: Int = 0, fileID: StaticString = #fileID, line: UInt = #line, _ body: (borrowing Writer) throws -> Value
   ) throws -> Value {
     var value: Value?
-    try enterWriting(database, isUndoable: true, fileID, line) { value = try body($0) }
-    return try Node.result(value)
-  }
-
-  /// Runs a `body` that cannot throw as one transaction, on the caller's thread, and returns when the write is applied
-  /// on this node. It is cheaper than ``write(database:fileID:line:_:)-q74t``, because the node keeps no copies for
-  /// undoing the changes.
-  @inlinable
-  @discardableResult
-  public func write<Value>(
-    database: Int = 0, fileID: StaticString = #fileID, line: UInt = #line, _ body: (borrowing Writer) -> Value
-  ) throws -> Value {
-    var value: Value?
-    try enterWriting(database, isUndoable: false, fileID, line) { value = body($0) }
+    try enterWriting(database, fileID, line) { value = try body($0) }
     return try Node.result(value)
   }
 }

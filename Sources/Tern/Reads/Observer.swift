@@ -171,7 +171,7 @@ final class Observer: @unchecked Sendable {
     guard var run: Run = pending.take() else { return nil }
     let mark: ChangeLog.Mark? = run.snapshot.take()?.mark
     core.program.snapshots.releaseReturned()
-    if run.report.isPremature || (run.report.error as? TernError)?.code == .loading {
+    if (run.report.error as? TernError)?.code == .loading {
       core.engine.derived.build(steps: 1)
       return .wait(nil)
     }

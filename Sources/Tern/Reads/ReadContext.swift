@@ -23,8 +23,6 @@ struct ReadReport {
   var footprint: ReadFootprint?
   var expired: [[UInt8]] = []
   var isInterrupted: Bool = false
-  /// Whether the closure met an index that is still being built, or data that are not loaded yet.
-  var isPremature: Bool = false
   /// How long the closure ran. This is measured only for the program's closures, and is 0 for Tern's own.
   var nanoseconds: Int = 0
 }
@@ -86,7 +84,9 @@ package final class ReadContext: Sendable {
     var thrown: (any Error)?
     do {
       try host.runClosure(for: target) { slotTracker in
-        try body(try Reader(trace.viewer.engine, target.database, coder: coder, tracker: trace.attach(slotTracker)))
+        let engine: Engine = trace.viewer.engine
+        let db = try Reader(engine, target.database, coder: coder, tracker: trace.attach(slotTracker))
+        try engine.runDiscardably { try body(db) }
       }
     } catch {
       thrown = error

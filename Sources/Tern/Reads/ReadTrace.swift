@@ -40,9 +40,6 @@ final class ReadTrace: @unchecked Sendable {
   @exclusivity(unchecked) private var target: ReadTarget = ReadTarget()
   @exclusivity(unchecked) private var needs: ReadNeeds = ReadNeeds()
   @exclusivity(unchecked) private var notesKeys: Bool = false
-  /// Whether the closure has met an index that is still being built, or data that are not loaded yet. This is set even
-  /// if the closure catches the resulting error.
-  @exclusivity(unchecked) var isPremature: Bool = false
   /// A cache of the record types that the node has already accepted. Looking a type up again would make all reading
   /// threads contend for two locks.
   @exclusivity(unchecked) var schemas: [(type: ObjectIdentifier, schema: AnyObject)] = []
@@ -138,7 +135,6 @@ final class ReadTrace: @unchecked Sendable {
     var report = ReadReport(
       footprint: footprint.take(), expired: needs.expiredKeys ? notes.expired : [],
       isInterrupted: !notes.proceeds(after: 0))
-    report.isPremature = exchange(&isPremature, with: false)
     if needs.footprint, let tracker {
       report.footprint?.ranges = tracker.ranges.take()?.all ?? []
       report.footprint?.isUnbounded = tracker.hasUnnamedKeys
@@ -186,8 +182,4 @@ extension Reader {
 
   /// Throws if the read was interrupted by a cancellation or by its time limit, since a result may then be incomplete.
   package borrowing func checkInterruption() throws(TernError) { try trace?.proceed(after: 0) }
-
-  /// Records that the closure has met incomplete data, so that an observer runs it again even if the closure catches
-  /// the error.
-  package borrowing func noteIncompleteData() { trace?.isPremature = true }
 }

@@ -63,7 +63,7 @@ public final class Snapshot: Sendable {
     let reader = try Reader(engine, database, coder: owner.coder)
     engine.beginHostTransaction(isUndoable: false)
     defer { engine.commitHostTransaction() }
-    return try body(reader)
+    return try engine.runDiscardably { try body(reader) }
   }
 
   private func viewUnderLock() -> Engine {

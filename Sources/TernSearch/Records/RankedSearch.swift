@@ -78,8 +78,8 @@ struct RankedSearch<Value: SearchableRecord>: Sendable {
 
   func find(in db: borrowing Reader, _ limit: WorkLimit = WorkLimit()) throws -> Found {
     guard let (ordered, reader) = try indexes(in: db) else {
-      db.noteIncompleteData()
-      throw TernError(line: "\(NotLeading.indexing) the indexes of '\(records.layout.name)' are being built")
+      throw db.discardRun(
+        for: TernError(line: "\(NotLeading.indexing) the indexes of '\(records.layout.name)' are being built"))
     }
     if !skipsUnreadable { try records.checkReadable(ordered) }
     let condition: RecordCondition<Value>? = if let condition { try records.resolved(condition, in: db) } else { nil }

@@ -113,11 +113,16 @@ private struct CountTickets: CustomCommand {
     func rebuild() throws -> Tern.Snapshot {
       try node.write { db in
         for _ in 0..<2 { _ = try db.command("SWAPDB", "0", "1") }
-        #expect(throws: TernError.self) { try db.first(Ticket.where(.all)) }
         // Writes go on meanwhile.
         try db.upsert(Ticket(id: 1, owner: "bob"))
       }
       return try node.snapshot()
+    }
+    await #expect(throws: TernError.self) {
+      try await node.keyspace.with(timeLimit: .milliseconds(50)).transaction { db in
+        for _ in 0..<2 { _ = try db.command("SWAPDB", "0", "1") }
+        #expect(throws: TernError.self) { try db.first(Ticket.where(.all)) }
+      }
     }
     let early: Tern.Snapshot = try rebuild()
     #expect(try tickets.where(\.owner == "bob").count() == 151)

@@ -49,6 +49,8 @@ struct HostTransaction {
   var scriptBeganFirst = false
   /// A script had to be undone after the closure had written. There is only one savepoint, so everything is undone.
   var failure: CommandError?
+  /// The error with which the running closure must end, even if it catches it. See `Engine.runDiscardably`.
+  var discardReason: (any Error)?
 }
 
 extension Effects {

@@ -25,7 +25,9 @@ package struct WriteLimit: Sendable {
   @inline(never)
   static func check(_ count: Int, in database: Database) throws(CommandError) {
     if count > Engine.valueBytesMax { throw .stringTooLong }
-    if let error: CommandError = database.engine.memory.writeLimit.refusal(of: count) { throw error }
+    if let error: CommandError = database.engine.memory.writeLimit.refusal(of: count) {
+      throw database.engine.discardRun(for: error)
+    }
     try GrowthGuard(database.engine).checkProgress()
   }
 

@@ -80,6 +80,8 @@ extension RecordHost {
     while true {
       let found: Value? = try await read(consistency) { db in
         do { return .some(try body(db)) } catch let error as TernError where error.serverCode == NotLeading.indexing {
+          // The read would wait for the index only until its time limit.
+          db.keepRun()
           return nil
         }
       }

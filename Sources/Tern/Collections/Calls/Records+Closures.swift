@@ -131,7 +131,7 @@ extension Reader {
   borrowing func search<Value, Result>(_ schema: RecordSchema<Value>, _ search: (IndexView) throws -> Result) throws
     -> Result
   {
-    let result: Result = try search(try schema.indexes(in: self).complete())
+    let result: Result = try search(try schema.indexes(in: self).complete(for: self))
     try trace?.proceed(after: 8)
     return result
   }
@@ -377,7 +377,8 @@ extension Writer {
       try reader.checkUniqueOnCopies(json, at: key.name, schema)
       return json
     }
-    do { try schema.indexes(in: reader).checkUnique(json, id: key.id) } catch let error as DocumentError {
+    let view: IndexView = try schema.indexes(in: reader).complete(for: reader)
+    do { try view.checkUnique(json, id: key.id) } catch let error as DocumentError {
       throw TernError(.notEncodable, "the record for '\(key.name)' \(error.reason)")
     }
     return json

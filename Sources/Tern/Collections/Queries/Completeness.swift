@@ -4,11 +4,16 @@ internal import TernNode
 
 /// An answer about records is complete, or it is an error.
 extension IndexView {
-  /// Throws while the indexes are being built.
+  /// Throws while the indexes are being built. The calls of a closure use `complete(for:)` instead.
   func complete() throws(TernError) -> IndexView {
     guard let progress else { return self }
     throw TernError(
       line: "\(NotLeading.indexing) the indexes of '\(set.layout.name)' are being built: \(progress) % are done")
+  }
+
+  /// Throws while the indexes are being built, and then discards the run of the closure that has `db`.
+  func complete(for db: borrowing Reader) throws(TernError) -> IndexView {
+    do throws(TernError) { return try complete() } catch { throw db.discardRun(for: error) }
   }
 
   /// Throws if a record is in no index.
@@ -40,18 +45,19 @@ extension IndexView {
 }
 
 extension Engine {
+  fileprivate var awaitsFirstSync: Bool { (delegate as? NodeCore)?.status.awaitsFirstSync == true }
+
   /// For a read that has found nothing: throws if that is because the node has no data yet.
   func checkFirstSync() throws(TernError) {
-    if (delegate as? NodeCore)?.status.awaitsFirstSync == true { throw .awaitsFirstSync }
+    if awaitsFirstSync { throw .awaitsFirstSync }
   }
 }
 
 extension Reader {
   borrowing func checkFirstSync() throws(TernError) {
-    guard let trace else { return try database.engine.checkFirstSync() }
-    guard trace.snapshot?.published.pause?.awaitsFirstSync == true else { return }
-    noteIncompleteData()
-    throw .awaitsFirstSync
+    let awaitsFirstSync: Bool =
+      if let trace { trace.snapshot?.published.pause?.awaitsFirstSync == true } else { database.engine.awaitsFirstSync }
+    if awaitsFirstSync { throw discardRun(for: .awaitsFirstSync) }
   }
 }
 

@@ -80,7 +80,7 @@ extension RecordSearch {
       return try condition.resolved(in: db)
     }
     let others = RecordQuery<Value>(condition: RecordCondition(node: .all(indexed)), skipsUnreadable: skipsUnreadable)
-    let run = SearchRun(try RecordSearch(others, schema), in: try schema.indexes(in: db).complete())
+    let run = SearchRun(try RecordSearch(others, schema), in: try schema.indexes(in: db).complete(for: db))
     return try condition.resolved(in: db) { field, source in
       guard !run.query.scans, run.indexedPosition(of: field) != nil,
         try 4 * run.query.narrowest.count < source.entries(db)

@@ -74,7 +74,7 @@ package struct RecordAccess<Value: Record>: Sendable {
   /// The readable records with the lowest ids.
   package func firstRecords(_ count: Int, in db: borrowing Reader) throws -> [Value] {
     let search: RecordSearch<Value> = try RecordSearch(Value.where(.all).skippingUnreadable(), schema)
-    return try search.page(count, after: nil, in: try indexes(in: db).complete()).records
+    return try search.page(count, after: nil, in: try indexes(in: db).complete(for: db)).records
   }
 
   /// Runs the condition's subqueries. `candidates` and `holds` need that.

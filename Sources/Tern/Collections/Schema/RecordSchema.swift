@@ -368,7 +368,6 @@ final class RecordSchema<Value: Record>: NamedSchema {
       if db.trace != nil { db.direct.tracker?.hasUnnamedKeys = true }
       throw noIndexes
     }
-    if view.progress != nil { db.noteIncompleteData() }
     if view.isEmpty { try db.checkFirstSync() }
     view.notes = db.trace?.notes
     view.reads = db.direct.tracker?.ranges

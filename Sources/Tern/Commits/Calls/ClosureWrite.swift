@@ -107,7 +107,8 @@ final class ClosureWrite {
         checked?.ranges = tracker?.ranges
         checked?.ids = tracker?.ids
         tracker = checked ?? tracker
-        try body(try Writer(engine, call.options.database, coder: pump.driver.coder, tracker: tracker))
+        let db = try Writer(engine, call.options.database, coder: pump.driver.coder, tracker: tracker)
+        try engine.runDiscardably { try body(db) }
       }
       if let error: CommandError = engine.hostTransactionFailure { throw error }
       if let error: CommandError = engine.memory.writeLimit.refusal(of: engine.effects.pendingBytes.count - start) {
