@@ -2,7 +2,7 @@ internal import TernEngine
 internal import TernIndex
 
 extension TernError {
-  /// Parts of the messages. Only the text of an error travels from the leader, which may be of an earlier release.
+  /// Parts of the messages. Only the text of an error travels from the leader, which may run 0.7.0.
   private static let limitPhrases: [String] = [
     "' is longer than \(DocumentLayout.documentBytesMax) bytes", "' is longer than \(IDFormat.bytesMax - 1) bytes",
     " bytes of indexed values, with ", "has more than \(RecordJSON.depthMax) levels of nesting",

@@ -140,19 +140,16 @@ check_rounds() {
 check_program() { Tests/Processes/Faults/program.py --worker .build/release/tern-worker --seed "$1"; }
 check_crash() { Tests/Scripts/crash.sh 34 "$1"; }
 check_restore() { Tests/Processes/Faults/restore.py --tern "$server" --seed "$1"; }
-# Each older release is built once, by its own scripts. TERN_OLDER_TICKETS names an existing build instead.
+# Release 0.7.0 is built once, by its own scripts. TERN_OLDER_TICKETS names an existing build instead.
 check_versions() {
-  local release folder older
-  for release in c7d93488 ede58a99; do
-    folder=.build/older/$release
-    older=${TERN_OLDER_TICKETS:-$folder/.build/plain/debug/Tickets}
-    if [ -z "${TERN_OLDER_TICKETS:-}" ] && [ ! -x "$older" ]; then
-      mkdir -p "$folder" && git archive "$release" | tar -x -C "$folder" &&
-        (cd "$folder" && bash -c 'set -eo pipefail; . Samples/setup.sh; build_programs debug Tickets') || return
-    fi
-    Tests/Processes/Faults/versions.py --old "$older" --new .build/release/Tickets --seed "$1" || return
-    [ -z "${TERN_OLDER_TICKETS:-}" ] || break
-  done
+  local release=c7d93488
+  local folder=.build/older/$release
+  local older=${TERN_OLDER_TICKETS:-$folder/.build/plain/debug/Tickets}
+  if [ -z "${TERN_OLDER_TICKETS:-}" ] && [ ! -x "$older" ]; then
+    mkdir -p "$folder" && git archive "$release" | tar -x -C "$folder" &&
+      (cd "$folder" && bash -c 'set -eo pipefail; . Samples/setup.sh; build_programs debug Tickets') || return
+  fi
+  Tests/Processes/Faults/versions.py --old "$older" --new .build/release/Tickets --seed "$1"
 }
 check_cluster() { Tests/Scripts/cluster.sh; }
 check_deploy() { need_packages python3-yaml iproute2 && Tests/Processes/Faults/deploy.py --tern "$server"; }

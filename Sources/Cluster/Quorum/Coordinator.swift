@@ -135,9 +135,8 @@ package struct Coordinator: Sendable {
 
   /// Whether the members hold the elections themselves, rather than the sentinels.
   ///
-  /// With a fixed list of members, the value is false while a voter runs an earlier release or has stopped using epochs
-  /// (rule 11). With discovery it is always true: only a member of an earlier release can stop using epochs, and the
-  /// other members continue without that member.
+  /// With a fixed list of members, the value is false while a voter takes no part in these elections or has stopped
+  /// using epochs (rule 11). With discovery it is always true, because the other members continue without such a voter.
   package var membersElect: Bool {
     if discovers { return true }
     guard state.role != .mixed, !present.contains(where: { $0.status.state.role == .mixed && $0.status.instance.votes })

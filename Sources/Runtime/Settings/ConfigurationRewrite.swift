@@ -40,7 +40,7 @@ package struct ConfigurationRewrite: Sendable {
       var lines =
         isSentinel && directive.name == "save" || !isSaved(directive, of: configuration)
         ? [] : directive.lines(configuration)
-      // Redis and earlier releases, which may read the file later, would not sync each write.
+      // Redis and Tern 0.7.0, which may read the file later, would not sync each write.
       let hasOtherDefault: Bool = directive.name == "appendfsync" && configuration.appendonly
       if configuration.isWrittenWhole || hasOtherDefault { for i in lines.indices { lines[i].isForced = true } }
       rewrite.replace(directive.name, with: lines)

@@ -79,8 +79,7 @@ extension Node {
       /// is listed by its name.
       ///
       /// Each instance lists up to 24 call sites that use several slots, and 24 other call sites, and says if there are
-      /// more. The list also names each instance whose obstacles are unknown, because it does not answer or runs an
-      /// earlier release of Tern.
+      /// more. The list also names each instance whose obstacles are unknown, because it does not answer.
       public var obstacles: [String]
       /// The reason why the target may have lost data since the switch, such as a restart of one of its servers, or nil
       /// if there is none. This node has then lost the same data, because it follows the target exactly.

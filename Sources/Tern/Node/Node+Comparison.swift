@@ -36,8 +36,7 @@ extension Node {
   /// eighth of its memory, or less when memory is short.
   ///
   /// The members compare keys, values and expiry times, and the position and the pending ids of each consumer group.
-  /// They do not compare expired keys, encodings, functions, search indexes or users. Members that run Tern 0.6.0 or
-  /// earlier do not take part, and under such a leader no member does.
+  /// They do not compare expired keys, encodings, functions, search indexes or users.
   ///
   /// The members also compare their data automatically:
   ///

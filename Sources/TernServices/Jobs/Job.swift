@@ -53,7 +53,7 @@ public struct JobRetries: Codable, Hashable, Sendable {
   public var first: Int
   /// The longest pause between two attempts, in milliseconds, before the variation of 25 % is applied.
   public var longest: Int
-  /// Optional, so that the encoding of other rules stays as earlier releases know it.
+  /// Optional, so that the encoding of other rules stays as 0.7.0 stores it.
   private var countsCancellation: Bool?
 
   /// A policy that never starts a job a second time. If the job throws, is cancelled by a shutdown, or loses its

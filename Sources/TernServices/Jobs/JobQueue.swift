@@ -42,7 +42,7 @@ public struct JobQueue<Work: Job>: Sendable {
   ///   - unique: a name that prevents duplicates. While a job with this name is waiting or running, the call adds no
   ///     job, and returns the existing job's number.
   /// - Returns: the job's number, which is unique in its queue.
-  /// - Throws: a `TernError` if the request fails, such as `unavailable` while there is no leader. After
+  /// - Throws: A `TernError` if the request fails, such as `unavailable` while there is no leader. After
   ///   `outcomeUnknown`, the job may have been added; with `unique`, it is safe to repeat the call.
   @discardableResult
   public func enqueue(_ job: Work, delay: Duration = .zero, priority: Int = 0, unique: String? = nil) async throws
@@ -138,8 +138,7 @@ public struct JobQueue<Work: Job>: Sendable {
   /// Keeps the workers of all instances from starting jobs until ``resume()``. Running jobs continue, and jobs can
   /// still be added.
   ///
-  /// - Throws: `unknownCommand` while the leader runs an earlier release of Tern; a `TernError` if the request fails,
-  ///   such as `unavailable` while there is no leader.
+  /// - Throws: A `TernError` if the request fails, such as `unavailable` while there is no leader.
   public func pause() async throws { _ = try await services.run(PauseJobs(queue: name)) }
 
   /// Lets the workers of all instances start jobs again after ``pause()``.
@@ -174,8 +173,7 @@ public struct JobQueue<Work: Job>: Sendable {
   /// The task of a running job is cancelled within three seconds, and its `db.complete` throws from now on. The job
   /// counts towards ``Job/limit`` until its task ends, but for one lease at most.
   ///
-  /// - Throws: `unknownCommand` while the leader runs an earlier release of Tern; a `TernError` if the request fails,
-  ///   such as `unavailable` while there is no leader.
+  /// - Throws: A `TernError` if the request fails, such as `unavailable` while there is no leader.
   @discardableResult
   public func abort(_ id: Int) async throws -> Bool { try await services.run(AbortJob(queue: lane(of: id), id: id)) }
 

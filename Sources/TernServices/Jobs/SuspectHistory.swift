@@ -6,7 +6,7 @@ internal import Tern
 /// while a kill can come at any time. So a second death right after the start convicts the job. Later deaths are
 /// weighed as `Suspicion` weighs those of leading tasks.
 ///
-/// The queue's hash of suspects stores this value as three numbers. A leader of an older release removes it.
+/// The queue's hash of suspects stores this value as three numbers.
 struct SuspectHistory {
   static let fieldPrefix: String = "history:"
   /// A worker sends a sign of life this long after it has started a suspect. A kill hardly ever comes before that.

@@ -17,8 +17,8 @@ package struct JobResult: Codable, Hashable, Sendable {
   /// In milliseconds.
   package var pause = 0
   package var error: Bytes?
-  /// With `failed`: the worker could not decode the job. It is not an ending of its own, which the leader of an older
-  /// release would refuse.
+  /// With `failed`: the worker could not decode the job. It is not an ending of its own, which a leader of 0.7.0 would
+  /// refuse.
   package var isUnreadable: Bool?
 
   package init(id: Int, attempt: Int, ending: Ending, pause: Int = 0, error: Bytes? = nil) {
@@ -54,7 +54,7 @@ package struct JobDelivery: Codable, Hashable, Sendable {
 /// sends one at a time, and may repeat it. A lost answer loses no job, as the next request lists the jobs that the
 /// worker knows.
 ///
-/// Suspects wait among the delayed jobs, where the leaders and workers of an older release take them for ordinary ones.
+/// Suspects wait among the delayed jobs.
 package struct SyncJobs: RunsWhenMemoryIsFull {
   package static let name = "JOBS.SYNC"
   package var queue: Bytes
@@ -79,8 +79,7 @@ package struct SyncJobs: RunsWhenMemoryIsFull {
   package var retries = JobRetries()
   /// Whether the worker is stopping.
   package var leaves = false
-  /// Whether the worker has the `SuspectPermit`. nil from the worker of an older release, and for its leader, which
-  /// refuses the argument.
+  /// Whether the worker has the `SuspectPermit`. A worker of 0.7.0 omits it after the error `unknownCommand`.
   package var takesSuspect: Bool?
 
   /// Larger batches would block the node for too long.
@@ -100,7 +99,7 @@ package struct SyncJobs: RunsWhenMemoryIsFull {
     package var jobs: [JobDelivery] = []
     /// The other workers, if requested. The token of a worker's mark is its lease in milliseconds.
     package var workers: [OtherWorker] = []
-    /// nil from the leader of an older release.
+    /// nil if the worker is forgotten.
     package var news: News?
   }
 
@@ -183,7 +182,7 @@ package struct SyncJobs: RunsWhenMemoryIsFull {
   }
 
   /// Notes that this worker's suspect is still running, and removes the marks of jobs that are gone. Such marks remain
-  /// after `db.complete`, a worker's death, and the work of an older leader.
+  /// after `db.complete` and after a worker's death.
   private func reviewMarks(_ db: borrowing Writer, _ keys: JobKeys) throws {
     for field in try db.hkeys(keys.suspects) where field != JobKeys.everyJob {
       let historyID: Int? = SuspectHistory.job(inField: field)

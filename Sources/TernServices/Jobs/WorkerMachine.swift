@@ -30,7 +30,7 @@ package struct WorkerMachine: Sendable {
   package private(set) var running: [Int: Int] = [:]
   /// Results that the leader has not acknowledged.
   private var results: [JobResult] = []
-  /// The queue lists this worker. It does so while the worker has jobs; under the leader of an older release, always.
+  /// The queue lists this worker. It does so while the worker has jobs.
   private var hasJoined = false
   private var isAnswerLost = false
   /// When the last answered request was sent. The jobs are this worker's for one lease from then.
@@ -38,7 +38,6 @@ package struct WorkerMachine: Sendable {
   private var others: Others
   /// From then on, a request shows the queue that the running suspect has not crashed this process at its start.
   private var survivalReportTime: Duration?
-  private var isLeaderOlder: Bool = false
   /// The cancelled jobs that this instance's data showed last.
   private var cancelled: [Int] = []
   package var permit: SuspectPermit = SuspectPermit()
@@ -99,7 +98,7 @@ package struct WorkerMachine: Sendable {
     // Room is kept for the suspect, or a long queue would starve it.
     let free: Int = max(0, settings.room - running.count - (permit.isSeeking ? 1 : 0))
     let room = isEnding || others.caution.holdsJobs ? 0 : min(roomMax, free)
-    if permit.isGranted(at: now), isEnding || isLeaderOlder || others.caution.isNeeded { permit.giveUp() }
+    if permit.isGranted(at: now), isEnding || others.caution.isNeeded { permit.giveUp() }
     let takesSuspect: Bool = room > 0 && permit.isGranted(at: now)
     // A lost answer may have had jobs. Nobody would take them over from a worker that has left.
     let leaves = isEnding && running.isEmpty && !isAnswerLost
@@ -116,7 +115,7 @@ package struct WorkerMachine: Sendable {
     request.abandoned = others.abandoned
     request.retries = settings.retries
     request.leaves = leaves && request.results.count == results.count
-    request.takesSuspect = isLeaderOlder ? nil : takesSuspect
+    request.takesSuspect = takesSuspect
     return request
   }
 
@@ -131,7 +130,6 @@ package struct WorkerMachine: Sendable {
     hasJoined = answer.news?.isListed ?? true
     isAnswerLost = false
     hasLeft = request.leaves
-    isLeaderOlder = answer.news == nil
     confirmed = max(confirmed, sentAt)
     others.abandoned = []
     if request.asksForWorkers {
@@ -173,9 +171,6 @@ package struct WorkerMachine: Sendable {
   package mutating func failed(isOutcomeUnknown: Bool) {
     if isOutcomeUnknown { isAnswerLost = true }
   }
-
-  /// Requests have the older form from now on, until a newer leader answers one.
-  package mutating func refusedByOlderLeader() { isLeaderOlder = true }
 
   /// Records the end of an attempt, unless its job was already lost.
   package mutating func ended(_ result: JobResult, as worker: Bytes) {

@@ -151,11 +151,6 @@ final class WorkerRun<Work: Job>: Sendable {
       return answer.jobs.isEmpty && request.results.isEmpty && !request.leaves ? .nothing : .progress
     } catch {
       let known: TernError? = error as? TernError
-      if known?.code == .unknownCommand, request.takesSuspect != nil {
-        state.withLock { $0.machine.refusedByOlderLeader() }
-        isFull = request.wanted > 0
-        return .progress
-      }
       log.requestFailed(error)
       state.withLock { $0.machine.failed(isOutcomeUnknown: known?.isOutcomeUnknown ?? true) }
       // The jobs cannot be returned. Other workers take them over after the lease.

@@ -6,8 +6,7 @@ package import Tern
 ///     free ─▶ running ──died, or was interrupted as a suspect──▶ parked ──the cluster can lose the instance──▶ running
 ///                                                                  └─ stays so with `pointsMax`
 ///
-/// It is part of the owner in the task's lock. So it changes atomically with the holder, and needs no command that an
-/// older leader lacks.
+/// It is part of the owner in the task's lock. So it changes atomically with the holder.
 package struct Suspicion: Hashable, Sendable {
   /// No other suspect starts during this part of a run, so a death within it counts threefold.
   package static let trial: Duration = .seconds(10)

@@ -32,8 +32,7 @@ public struct RecurringTask: Service {
   /// Keeps all instances from starting runs of the task until ``resume()``. A run that is in progress continues. Slots
   /// that fall within the pause count as missed.
   ///
-  /// - Throws: `unknownCommand` while the leader runs an earlier release of Tern; a `TernError` if the request fails,
-  ///   such as `unavailable` while there is no leader.
+  /// - Throws: A `TernError` if the request fails, such as `unavailable` while there is no leader.
   public func pause() async throws { try await worker.queue.pause() }
 
   /// Lets all instances start runs of the task again after ``pause()``.
@@ -54,7 +53,7 @@ public struct RecurringTask: Service {
       let answer = try? await services.run(clock.request)
       let pause =
         answer.map { clock.answered($0, after: Int((services.clock.uptime - began).wholeMilliseconds)) }
-        ?? clock.failed()
+        ?? ScheduleClock.retryMilliseconds
       if pause > 0 { try? await services.clock.sleep(for: .milliseconds(pause)) }
     }
   }

@@ -129,9 +129,8 @@ package struct TickSchedule: AssumingCommand, RunsWhenMemoryIsFull {
     package var last: Int
     /// The leader's clock, in milliseconds since 1970.
     package var now: Int
-    /// The stored `Schedule.text`, or an empty text. nil if the leader is of an older release, which refuses that
-    /// argument.
-    package var schedule: String?
+    /// The stored `Schedule.text`, or an empty text.
+    package var schedule: String
     package var isPaused: Bool?
   }
 

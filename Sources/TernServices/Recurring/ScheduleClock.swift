@@ -9,6 +9,9 @@ package import Tern
 /// An instance sends a request at least every ten seconds, and stores its schedule again if the answer names a
 /// different one.
 package struct ScheduleClock: Sendable {
+  /// The pause before `request` is sent again after an error, in milliseconds.
+  static let retryMilliseconds: Int = 100
+
   private let schedule: Schedule
   private let missed: MissedSlots
   /// The leader's time at the first request.
@@ -37,22 +40,15 @@ package struct ScheduleClock: Sendable {
     request.next = slots.last ?? 0
     start = min(start, answer.now - elapsed)
     request.slots = missed.chosen(from: wereDue(slots, storedSchedule: answer.schedule), at: answer.now)
-    request.schedule = slots.isEmpty && answer.schedule != nil && answer.schedule != schedule.text ? schedule.text : nil
+    request.schedule = slots.isEmpty && answer.schedule != schedule.text ? schedule.text : nil
     guard slots.isEmpty, request.schedule == nil else { return 0 }
     // Never for long, as the leader's clock may be set, and the next leader's may differ.
     let wait = schedule.next(after: answer.last).map { $0 - answer.now - elapsed } ?? .max
     return min(max(1, wait), 10_000)
   }
 
-  /// Handles an error instead of an answer, and returns the pause in milliseconds.
-  package mutating func failed() -> Int {
-    // The leader may now be of an older release.
-    request.schedule = nil
-    return 100
-  }
-
-  private func wereDue(_ slots: [Int], storedSchedule text: String?) -> [Int] {
-    guard let text, text != schedule.text, let stored = Schedule.parse(text) else { return slots }
+  private func wereDue(_ slots: [Int], storedSchedule text: String) -> [Int] {
+    guard text != schedule.text, let stored = Schedule.parse(text) else { return slots }
     return slots.filter { $0 > start || stored.next(after: $0 - 1) == $0 }
   }
 

@@ -254,7 +254,7 @@ import Testing
   @Test func `PSYNC follows when the host has agreed with the leader's epoch`() {
     var machine = Self.introduced()
     #expect(
-      machine.feed("+TERN 4 77 500\r\n") == [
+      machine.feed("+TERN 4 77 500 release=0.8.0\r\n") == [
         .welcomed(link: 1, epoch: 4, leaderEnd: 77, leaseMilliseconds: 500, isLearner: false)
       ])
     let sent = machine.admitted(link: 1, now: 1).withoutLog
@@ -268,6 +268,37 @@ import Testing
     #expect(machine.applied(to: 41, link: 1, now: 2) == [])
     _ = machine.feed("*1\r\n$4\r\nPING\r\n")
     #expect(machine.applied(to: 55, link: 1, now: 3) == [.acknowledge(link: 1, offset: 55)])
+  }
+
+  /// A member whose leader has not stated its release, and has been sent the probe.
+  private static func probing() -> UpstreamMachine {
+    var machine = introduced()
+    let probe = RESPCommand.encode("REPLCONF", "TERN-COMPARE", "?") + RESPCommand.encode("REPLCONF", "capa", "psync2")
+    #expect(machine.feed("+TERN 4 77 500\r\n") == [.send(link: 1, probe)])
+    return machine
+  }
+
+  @Test(arguments: ["+OK", "+OK users"]) func `a leader of 0.7.0 is followed`(reply: String) {
+    var machine = Self.probing()
+    #expect(machine.admitted(link: 1, now: 1).isEmpty)
+    #expect(
+      machine.feed(reply + "\r\n") == [
+        .welcomed(link: 1, epoch: 4, leaderEnd: 77, leaseMilliseconds: 500, isLearner: false)
+      ])
+    #expect(machine.admitted(link: 1, now: 1).withoutLog.count == 1)
+  }
+
+  @Test func `a leader before 0.7.0 is reported instead of its welcome`() {
+    var machine = Self.probing()
+    let replies = "-ERR Unrecognized REPLCONF option: TERN-COMPARE\r\n+OK users\r\n"
+    #expect(machine.feed(replies) == [.metOutdatedLeader(link: 1)])
+    #expect(machine.turnedAway(link: 1, reason: "no", now: 1).withoutLog == [.close(link: 1)])
+    #expect(machine.resume?.offset == 41)
+  }
+
+  @Test func `a leader that is deposed during the probe is not taken for an outdated one`() {
+    var machine = Self.probing()
+    #expect(machine.feed("-NOPERM x\r\n+OK\r\n") == [.close(link: 1)])
   }
 
   @Test(arguments: ["-STALEEPOCH x", "-NOLEADER x", "-NOMEMBER x", "+TERN", "+TERN a b c", "+TERN 1 -1 1", "+OK"])

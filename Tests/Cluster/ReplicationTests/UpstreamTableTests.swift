@@ -118,6 +118,7 @@ import Testing
       case .welcomed(_, let epoch, let end, let lease, let isLearner, _):
         "welcomed(\(epoch),\(end),\(lease)\(isLearner ? ",learner" : ""))"
       case .metStranger: "stranger"
+      case .metOutdatedLeader: "outdated"
       case .primarySharesUsers: "users"
       case .acknowledge(_, let offset): "ack\(offset)"
       }

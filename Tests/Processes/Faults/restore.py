@@ -5,8 +5,9 @@
 
 One client appends the numbers 1, 2, … to a list, and notes when it sent each and when it was acknowledged. A restored list must be the
 beginning of the final one, have every number that was acknowledged before its moment, and none that was sent after it. With --from, the
-cluster starts with that earlier server, and is upgraded one member at a time under the same load. Exits with 1 if anything differs.
---sentinels selects a fixed list of members with separate sentinels; use it if the earlier server does not know tern-join."""
+cluster starts with that earlier server, of 0.7.0 or later, and is upgraded one member at a time under the same load. Exits with 1 if
+anything differs.
+--sentinels selects a fixed list of members with separate sentinels."""
 import argparse, datetime, glob, os, random, shutil, signal, subprocess, sys, tempfile, threading, time
 import lab  # Also puts Benchmarks on the import path.
 from resp import Client

@@ -3,6 +3,7 @@
 
   Tests/Processes/Faults/versions.py --old TICKETS --new TICKETS [--rounds 3] [--seed 1]
 
+The old release must be 0.7.0 or later.
 Each instance inserts tickets through its collection. The sample does nothing else, so a client on each instance's port updates and deletes
 them. In a round, the leadership passes from each release to the other, by a handover and by kill -9. Instances are upgraded and downgraded
 on their files in between. The members also compare their data, while the releases are mixed and after all are upgraded.

@@ -15,6 +15,11 @@ private func entry(_ commands: String...) -> CommitEntry {
   CommitEntry(.commands(commands.flatMap { RESPCommand.encode(words: $0.components(separatedBy: " ")) }))
 }
 
+/// The writes of a closure that has run on a follower.
+private func effects(_ commands: String...) -> CommitEntry {
+  CommitEntry(.effects(commands.flatMap { RESPCommand.encode(words: $0.components(separatedBy: " ")) }))
+}
+
 extension TestClient {
   /// The verdicts as text, or the error of the whole batch.
   fileprivate func commit(_ packed: [UInt8]) throws -> [String] {
@@ -120,12 +125,30 @@ extension TestClient {
       entry("RPUSH list a", "INCR kept"), entry("EVAL redis.call('incr','kept') 0"), raise,
       CommitEntry(.ids([IDRequest(counter: "kept", count: 9)])))
     #expect(verdicts.count { $0.contains("no permissions") } == 4, "\(verdicts)")
-    for rest in ["0 kept 9", "1 1 FLUSHDB"] {
-      #expect(
-        try client.command("TERN.COMMIT __tern:commit:b 1 1 1000 0 0 x 0 0 0 0 \(rest)".components(separatedBy: " "))
-          .isError)
-    }
     #expect(try node.get("kept") == 1 && node.read { $0.count } == 1)
+  }
+
+  @Test func `a client cannot use the commit to exceed its rights, and a malformed one changes nothing`() throws {
+    let text = "user few on >p ~app:* +@all\nuser careful on >p ~* &* +@all -flushall"
+    let node = try runningNode(Node.Configuration(port: 0, text: text))
+    defer { node.stop() }
+    let client = try TestClient(port: try #require(node.port))
+    #expect(try client.command("TERN.COMMIT", "SET", "a", "1").text == "ERR syntax error")
+    for command in ["GET a", "EVAL return 0"] {
+      #expect(try client.commit(effects(command)).first?.contains("ERR") == true, "\(command)")
+    }
+    #expect(try client.commit(effects("SET a 1", "LPUSH a 1")).first?.contains("WRONGTYPE") == true)
+    let outdated = effects("SET a 1")
+    outdated.footprint.keys = [("a", .unchanged)]
+    outdated.footprint.rehearsal = (HistoryPosition(replid: "x", offset: 0), 0)
+    #expect(try client.commit(outdated).first?.hasPrefix("conflict") == true)
+    _ = try client.command("AUTH", "few", "p")
+    #expect(try client.commit(effects("SET app:a 1")).first?.hasPrefix("NOPERM") == true)
+    _ = try client.command("AUTH", "careful", "p")
+    #expect(try client.commit(effects("FLUSHALL")).first?.contains("NOPERM") == true)
+    #expect(try client.command("DBSIZE").integerValue == 0)
+    for _ in 0..<2 { #expect(try client.commit(effects("INCR a"), number: 1) == [""]) }
+    #expect(try client.command("GET", "a").text == "1")
   }
 
   @Test func `an application's user cannot store an unreadable record as if it were an instance`() throws {

@@ -25,8 +25,7 @@ private struct Stamp: CustomCommand {
   var leader: SimulatedInstance { cluster.instances.first { $0.isLeader } ?? cluster.instances[0] }
   var follower: SimulatedInstance { cluster.instances.last { !$0.isLeader } ?? cluster.instances[0] }
 
-  init(dialect: Dialect = .batches) async throws {
-    cluster.deployments.firstDialect = dialect
+  init() async throws {
     for name in cluster.nodeNames { try cluster.setLag(.milliseconds(5), of: name) }
     _ = (Services(cluster), cluster.collection(Slip.self))
     cluster.register(Bump.self, Stamp.self)
@@ -348,22 +347,5 @@ private struct Stamp: CustomCommand {
     #expect(trio.cluster.transcript.count { $0.contains("Transactions fail") } == 1)
     trio.cluster.crashBeforeNextAcknowledgement()
     #expect(try await follower.leader().increment("n") == 2)
-  }
-
-  @Test func `under a leader of the previous release, records and transactions are applied once`() async throws {
-    let trio = try await Trio(dialect: .singleCommits)
-    for round in 1...3 {
-      let follower = trio.follower
-      trio.cluster.crashBeforeNextAcknowledgement()
-      // The last answer is recovered from a leader that takes batches.
-      try await follower.collection(Tally.self).update(1) { tally in
-        tally.count += 1
-        if round == 3 { trio.cluster.deployments.firstDialect = .batches }
-      }
-      #expect(try await follower.collection(Slip.self).insert { Slip(id: $0) }.id == round)
-      #expect(try await follower.transaction { try $0.enqueue(Letter()) } == round)
-      #expect(try follower.collection(Tally.self).get(1)?.count == round && follower.leader().run(Bump()) == round)
-      trio.settle()
-    }
   }
 }

@@ -54,12 +54,10 @@ import Testing
     #expect(try await concurrently(5) { _ in try await insert() }.map { try $0.get() }.sorted() == Array(102...106))
   }
 
-  @Test(arguments: [Dialect.batches, .singleCommits])
-  func `a deposed leader's id is given up, although its successor has skipped it`(dialect: Dialect) async throws {
+  @Test func `a deposed leader's id is given up, although its successor has skipped it`() async throws {
     let cluster = SimulatedCluster(seed: 3, instances: 3)
     let members = try members(in: cluster, onLeader: true)
     try await members.insert { Member(id: $0, email: "first") }
-    cluster.deployments.firstDialect = dialect
     var ids: [Int] = []
     let late = try await members.insert { id in
       if ids.isEmpty {

@@ -53,9 +53,9 @@ private let days: Duration = .seconds(3 * 86_400)
 }
 
 @Suite(.long, .timeLimit(.minutes(5))) @MainActor struct MissingReceiptTests {
-  @Test(arguments: [Dialect.batches, .singleCommits], [[days], [days, .zero - days]])
-  func `a lost answer is recovered after the clocks have jumped`(dialect: Dialect, steps: [Duration]) async throws {
-    let scene = try Scene(dialect: dialect)
+  @Test(arguments: [[days], [days, .zero - days]])
+  func `a lost answer is recovered after the clocks have jumped`(steps: [Duration]) async throws {
+    let scene = try Scene()
     #expect(try await scene.loseAnswer(of: scene.bump) { try steps.forEach(scene.moveClocks) } == "1")
     #expect(try scene.count == 1)
   }
@@ -93,9 +93,8 @@ private let days: Duration = .seconds(3 * 86_400)
     #expect(try result == "1" && scene.count == (flushes ? 0 : 1))
   }
 
-  @Test(arguments: [Dialect.batches, .singleCommits])
-  func `the outcome is unknown if neither a key nor the log has the receipt`(dialect: Dialect) async throws {
-    let scene = try Scene(dialect: dialect)
+  @Test func `the outcome is unknown if neither a key nor the log has the receipt`() async throws {
+    let scene = try Scene()
     _ = try await scene.bump(scene.followers[0])
     let result = try await scene.loseAnswer(of: scene.bump) {
       try scene.deleteReceipts()
@@ -106,7 +105,7 @@ private let days: Duration = .seconds(3 * 86_400)
   }
 
   @Test func `a flush before a write leaves no doubt about it`() async throws {
-    let scene = try Scene(dialect: .singleCommits)
+    let scene = try Scene()
     _ = try await scene.bump(scene.followers[0])
     try await scene.leader.transaction { $0.removeAll() }
     scene.cluster.advance(by: .milliseconds(100))
@@ -176,7 +175,7 @@ private let days: Duration = .seconds(3 * 86_400)
   func `without receipts, a call with an id is repeated only while its record lasts`(step: Duration, expected: String)
     async throws
   {
-    let scene = try Scene(dialect: .singleCommits)
+    let scene = try Scene(dialect: .plainCommands)
     let batch = try ForwardedBatch(
       Bump(), once: OnceRecord("a", lifetime: .seconds(3600), words: []), scene.cluster.commands)
     let result = try await scene.loseAnswer {

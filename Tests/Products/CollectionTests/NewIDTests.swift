@@ -203,7 +203,7 @@ private struct TakeSlip: CustomCommand {
     }
   }
 
-  @Test func `a leader of an older release reads ids under a lease as another leader's grant and a guess`() throws {
+  @Test func `ids under a lease are packed as 0.7.0 reads them`() throws {
     var (new, old) = (PackedWriter(), PackedWriter())
     new.add(IDUse(counter: "n", first: 4, last: 10, source: .lease(step: 3)))
     old.add(Array("n".utf8))
@@ -211,7 +211,7 @@ private struct TakeSlip: CustomCommand {
     #expect(new.bytes == old.bytes)
   }
 
-  @Test func `a grant and a guess in one use of an older release are both checked`() throws {
+  @Test func `a grant and a guess in one use are both checked`() throws {
     var old = PackedWriter()
     old.add(Array("n".utf8))
     for number in [12, 1, 4, 987_654_321, 1, 9] { old.add(number) }

@@ -206,7 +206,7 @@ extension SimulatedInstance {
     #expect(trips == 3 && ids == expected, "\(trips) \(ids)")
   }
 
-  @Test(arguments: [Dialect.batches, .singleCommits, .plainCommands])
+  @Test(arguments: [Dialect.batches, .plainCommands])
   func `the next leader does not store a guessed id that was used meanwhile`(dialect: Dialect) async throws {
     let zones = try await Zones()
     zones.cluster.deployments.firstDialect = dialect

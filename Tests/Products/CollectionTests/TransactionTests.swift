@@ -198,29 +198,4 @@ private struct Desk {
     }
     await trio.stopAll()
   }
-
-  @Test func `a client cannot use the commit to exceed its rights, and a malformed one changes nothing`() throws {
-    var configuration = Node.Configuration(port: 0)
-    configuration.text = "user few on >p ~app:* +@all\nuser careful on >p ~* &* +@all -flushall"
-    let node = try runningNode(configuration)
-    defer { node.stop() }
-    let client = try TestClient(port: try #require(node.port))
-    func commit(_ rest: String) throws -> String? {
-      let reply = try client.command(
-        "TERN.COMMIT __tern:commit:a 1 1 1000 0 0 x 0 0 \(rest)".split(separator: " ").map(String.init))
-      return reply.text ?? reply.elements?.first?.text
-    }
-    for rest in ["0 0 1 4 SET a 1", "0 0 1 -1 a", "9 a 1 0 0", "0 0 0 extra", "0 0 1 2 GET a", "0 0 1 3 EVAL return 0"]
-    {
-      #expect(try commit(rest)?.hasPrefix("ERR") == true, "\(rest)")
-    }
-    #expect(try commit("0 0 2 3 SET a 1 3 LPUSH a 1")?.hasPrefix("WRONGTYPE") == true)
-    #expect(try commit("1 a 1 0 1 3 SET a 1") == "conflict")
-    _ = try client.command("AUTH", "few", "p")
-    #expect(try commit("0 0 1 3 SET app:a 1")?.hasPrefix("NOPERM") == true)
-    _ = try client.command("AUTH", "careful", "p")
-    #expect(try commit("0 0 1 1 FLUSHALL")?.hasPrefix("NOPERM") == true && node.read { $0.count } == 0)
-    for _ in 0..<2 { #expect(try commit("0 0 1 2 INCR a") == "done") }
-    #expect(try node.get("a", as: Int.self) == 1)
-  }
 }

@@ -176,20 +176,4 @@ import VirtualClock
     }
     #expect(second == givenUpAt)
   }
-
-  @Test func `a worker leaves out the last argument while an older release leads`() throws {
-    var machine = WorkerMachine(.init(queue: "q"), worker: "ada")
-    machine.refusedByOlderLeader()
-    let news = #","news":{"isListed":false,"hasSuspect":false,"cancelled":[],"suspected":[],"givenUp":[]}"#
-    var counts: [Int] = []
-    for rest in ["", news, news] {
-      guard let request = machine.request(at: .zero, mayHaveJobs: true) else { break }
-      counts.append(try request.words().count)
-      let text = #"{"isForgotten":false,"jobs":[],"workers":[]\#(rest)}"#
-      _ = machine.answered(
-        try JSONValueCoder().decode(SyncJobs.Answer.self, from: Array(text.utf8)), to: request, sentAt: .zero, at: .zero
-      )
-    }
-    #expect(counts == [13, 13, 14])
-  }
 }

@@ -34,16 +34,10 @@ import VirtualClock
     #expect(try start(.every(.seconds(3600)), at: 62, on: node) == [61, 62])
   }
 
-  @Test func `a leader of an older release is not sent the schedule`() throws {
-    func answer(_ more: String) throws -> TickSchedule.Answer {
-      try JSONValueCoder().decode(TickSchedule.Answer.self, from: Array(#"{"last":1,"now":1\#(more)}"#.utf8))
-    }
+  @Test func `an instance sends its schedule if the leader has stored none`() throws {
+    let text = #"{"last":1,"now":1,"schedule":""}"#
     var instance = ScheduleClock("task", .every(.seconds(60)), .runLatest)
-    _ = instance.answered(try answer(""), after: 0)
-    #expect(instance.request.schedule == nil)
-    _ = instance.answered(try answer(#","schedule":"""#), after: 0)
+    _ = instance.answered(try JSONValueCoder().decode(TickSchedule.Answer.self, from: Array(text.utf8)), after: 0)
     #expect(instance.request.schedule == "every 60000")
-    _ = instance.failed()
-    #expect(instance.request.schedule == nil)
   }
 }

@@ -153,12 +153,11 @@ private struct Scene {
 
   @Test func `members that cannot take part are named, and raise no alarm`() {
     var scene = Scene(members: "abcd", voters: "abcdef")
-    scene.facts.olderMembers = ["e"]
     scene.begin()
     scene.send(.declined(round: scene.round, reason: "is short of memory"), from: 2)
     scene.send(.sums(round: scene.round - 1, Array(repeating: 7, count: 64)), from: 3)
     scene.answer([1, 1, nil, nil])
-    let reasons = "c is short of memory; d does not answer; e runs another release; f was not following"
+    let reasons = "c is short of memory; d does not answer; e was not following; f was not following"
     #expect(scene.results.map(\.summary) == ["ok (not compared: \(reasons))"])
   }
 

@@ -66,6 +66,7 @@ import Testing
     func claim(_ user: String, _ password: String) -> String {
       let session: Session = cluster.connect(0)
       #expect(cluster.ask(0, session, "AUTH", user, password) == "+OK\r\n")
+      _ = cluster.ask(0, session, "REPLCONF", "capa", "tern-compare-1")
       defer { cluster.settle() }
       return cluster.ask(0, session, "REPLCONF", "tern-member", "10.0.0.2:6379", "promise", "99")
     }

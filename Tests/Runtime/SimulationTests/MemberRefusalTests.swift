@@ -1,5 +1,6 @@
 import TernEngine
 import TernQuorum
+import TernReplication
 import TestSupport
 import Testing
 
@@ -21,6 +22,30 @@ import Testing
     }
     try world.settle(voters: size)
     return world
+  }
+
+  @Test(arguments: Layout.allCases) func `a leader refuses a member before 0.7.0, and names both releases`(
+    layout: Layout
+  ) throws {
+    let world: World = try cluster(layout)
+    let leader = try #require(world.nodes.first { $0.core?.leads == true })
+    let member = Terminal(world, to: leader)
+    // The capabilities of a member of 0.6.0.
+    #expect(member("REPLCONF capa eof capa psync2 capa hash-field-expiry capa tern-heartbeats") == "OK")
+    let reply = member("REPLCONF tern-member 10.0.0.9:6379 promise 99")
+    #expect(reply.hasPrefix("-NOMEMBER the member 10.0.0.9:6379 runs Tern 0.6.0 or earlier"))
+    #expect(reply.contains("its leader runs Tern \(TernVersion.current)"))
+    #expect(leader.core?.leads == true)
+  }
+
+  @Test func `a follower that refuses its leader names both releases`() throws {
+    let world: World = try cluster(.discovery)
+    let follower = try #require(world.nodes.first { $0.core?.leads == false })
+    world.perform(in: follower) { core, _ in core.perform([UpstreamAction.metOutdatedLeader(link: core.upstream.link)])
+    }
+    let refusal = try #require(follower.core?.quorum?.refusals.latest)
+    #expect(refusal.hasPrefix("the leader runs Tern 0.6.0 or earlier"))
+    #expect(refusal.contains("this member runs Tern \(TernVersion.current)"))
   }
 
   @Test(arguments: Layout.allCases)

@@ -176,24 +176,6 @@ import Testing
     `a follower does not miss a key whose lifetime was prolonged after the leader's answer`(read: "KEYS k")
   }
 
-  @Test func `a leader of an earlier release is asked for its position`() throws {
-    let link = try #require(cluster.follower.core?.relay?.follower.current)
-    cluster.client.send(["GET k"])
-    world.run(for: Self.roundTrip)
-    world.perform(in: cluster.follower) { core, now in
-      let answer =
-        """
-        *5\r\n:\(Relay.Frame.committed.rawValue)\r\n:\(core.relay?.follower.followedEpoch ?? 0)\r\n:0\r\n:0\r\n\
-        :\(now)\r\n
-        """
-      Array(answer.utf8).withUnsafeBytes { core.relay?.follower.linkReceived(link.id, $0) }
-      core.settleRelay()
-    }
-    #expect(link.questions.position?.readers.count == 1)
-    #expect(cluster.client.replies(1) == ["v"])
-    #expect(waiting("GET k", beside: "INCR n") == 1)
-  }
-
   @Test(.enabled(if: QuorumPlants.areCompiledIn), arguments: [false, true])
   func `reads are linearizable when a failover undoes a write, unless its keys have a gap`(hasGap: Bool) {
     cluster.leader.core?.program.snapshots.changes.plantsGap = hasGap

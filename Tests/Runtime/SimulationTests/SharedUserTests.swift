@@ -241,11 +241,11 @@ import Testing
     #expect(everywhere("AUTH ada secret").allSatisfy { $0.hasPrefix("-WRONGPASS") })
   }
 
-  @Test func `under a leader of an earlier release, only users that are not shared can change`() {
+  @Test func `under a leader that shares no users, only users that are not shared can change`() {
     world.run(for: 50)
     cluster.follower.core?.users?.isLeaderSharing = false
     for change in ["ACL DELUSER ada", "ACL SETUSER ada resetpass"] {
-      #expect(cluster.client(change).contains("earlier release"))
+      #expect(cluster.client(change).contains("its leader does not share users"))
     }
     #expect(cluster.client.pipeline("ACL SETUSER bob on", "ACL USERS") == ["OK", "[ada bob default]"])
   }

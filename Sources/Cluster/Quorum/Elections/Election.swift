@@ -133,7 +133,7 @@ package enum Election<ID: Hashable & Sendable> {
   private static func membersWithLostData(_ answered: [Candidate], copies: Int, latestEpoch: UInt64) -> [String] {
     guard let best = answered.compactMap(\.answer).max(by: { $0.position < $1.position }) else { return [] }
     // The check is skipped if the best data have an epoch but no cluster identity. Such data come from a single node
-    // that is getting its first peers, or from an earlier release.
+    // that is getting its first peers, or from the files of a release without lineages.
     guard best.position.historyEpoch == 0 || best.cluster != nil else { return [] }
     let owing: [Candidate] = answered.filter {
       $0.answer?.isTrusted == false && $0.answer?.owed ?? best.position > best.position

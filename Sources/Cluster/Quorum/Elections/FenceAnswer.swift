@@ -37,8 +37,7 @@ package struct FenceAnswer: Hashable, Sendable {
   package var owed: QuorumPosition?
   /// The identity of the cluster to which the member's data belong (`Lineage.cluster`); nil if the data have none.
   package var cluster: String?
-  /// Whether the member knows that its cluster has committed something, in any epoch. Members of earlier releases do
-  /// not send this field.
+  /// Whether the member knows that its cluster has committed something, in any epoch.
   package var knowsCommit: Bool = false
 
   package init(

@@ -4,8 +4,7 @@
 /// Only received bytes count as progress. The link's state proves nothing, because a connection can go silent while it
 /// awaits the answer to PSYNC, or during a full sync. However, no fixed timeout suits both a lost connection and a
 /// leader that is starved of processor time. So the first silent link is replaced early, and each further link may be
-/// silent for twice as long. The growing timeout also accommodates a leader of an earlier release, which sends a
-/// waiting member only one byte every ten seconds.
+/// silent for twice as long.
 ///
 /// The first link may be silent for `tern-election-timeout` if that is set, and otherwise for 1.4 seconds or the
 /// derived election timeout, whichever is longer. Later links may be silent for up to 16 times as long. Where sentinels

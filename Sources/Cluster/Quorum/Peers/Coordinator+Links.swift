@@ -7,7 +7,7 @@ extension Coordinator {
   /// Ends the status on a new connection to an address at which a member was. Whoever is there now may have nothing to
   /// do with it.
   private static let returningWord: String = "returning=1"
-  static let malformedStatus: String = "ERR this is not the status of a member"
+  private static let malformedStatus: String = "ERR this is not the status of a member"
 
   static func meansBusy(_ error: String) -> Bool {
     ["LOADING", "BUSY", "ERR max number"].contains { error.hasPrefix($0) }

@@ -72,8 +72,7 @@ extension Coordinator {
     do throws(RESPReplyParser.Malformed) {
       while let reply = try table.trials[at].attempt?.parser.next() {
         let text: String = printable((reply.text ?? "").utf8, count: 120)
-        // An earlier release admits the member, and then takes the request for a status.
-        if reply.isError, text != Self.malformedStatus, !Self.meansBusy(text) { return endTrial(at, problem: text) }
+        if reply.isError, !Self.meansBusy(text) { return endTrial(at, problem: text) }
         table.trials[at].attempt?.missingReplies -= 1
         if table.trials[at].attempt?.missingReplies == 0 { endTrial(at, problem: nil) }
       }

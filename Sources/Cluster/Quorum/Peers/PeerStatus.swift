@@ -10,8 +10,7 @@ package struct Instance: Hashable, Sendable {
   /// 0 without a sentinel.
   package var sentinelPort: Int = 0
   package var zone: String = ""
-  /// `tern-size`; 0 with a fixed list. It is also 0 in the status of an instance that does not vote, so earlier
-  /// releases give it no seat.
+  /// `tern-size`; 0 with a fixed list. It is also 0 in the status of an instance that does not vote.
   package var size: Int = 0
   /// `tern-votes`
   package var votes: Bool = true
@@ -67,7 +66,7 @@ package struct MemberState: Hashable, Sendable {
   var isBlank: Bool { report.position.historyEpoch == 0 }
 }
 
-/// How an instance would do as the leader. Earlier releases do not say.
+/// How an instance would do as the leader.
 package struct Outlook: Hashable, Sendable {
   /// The settings that matter after a failover, as `name=value` with spaces between them. A value that begins with `#`
   /// is a digest.
@@ -78,7 +77,7 @@ package struct Outlook: Hashable, Sendable {
   package var dataBytesMax: Int?
   /// It has no memory for more writes until its save has ended.
   package var hasSavePressure: Bool = false
-  /// It leads, and cannot write its backup. An earlier release says so only in `caution`.
+  /// It leads, and cannot write its backup.
   package var hasBackupFailure: Bool = false
   /// A finding that is not a defect yet, as a predicate.
   package var caution: String?
@@ -157,7 +156,7 @@ struct PeerStatus: Hashable, Sendable {
   var isOrphaned: Bool = false
   /// It leads an even number of voters, and its marker or its latest change of them is not committed yet.
   var isChangingVoters: Bool = false
-  /// It has started empty, and no majority has answered its leader since it got data. Earlier releases do not say.
+  /// It has started empty, and no majority has answered its leader since it got data.
   var isNewcomer: Bool = false
   /// A digest of the instances with which it would found a cluster, or continue one without persistence; 0 if it would
   /// not.
@@ -169,7 +168,7 @@ struct PeerStatus: Hashable, Sendable {
   var reachablePeers: [ReachablePeer] = []
   /// While it has data but no leader, or is the only voter: the first addresses that its discovery names.
   var sought: [ServerAddress] = []
-  /// It has found that its directory is another cluster's, and takes no part. Earlier releases do not say.
+  /// It has found that its directory is another cluster's, and takes no part.
   var isMisplaced: Bool = false
   var outlook: Outlook = Outlook()
   var lockout: Lockout?

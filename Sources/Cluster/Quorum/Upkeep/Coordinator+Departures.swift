@@ -15,7 +15,8 @@ import TernWire
 extension Coordinator {
   /// If the whole cluster stops, the leader is asked within this time, too, and the seats stay as they are.
   private static let vacancyDelayMilliseconds: Int64 = 500
-  /// A leader of an earlier release removes no seat. Slow links add to this, since two handovers may come first.
+  /// How long a departing voter waits for the leader to remove its seat. Slow links add to this, since two handovers
+  /// may come first.
   private static let vacancyMillisecondsMax: Int64 = 5000
   private static let noticeMillisecondsMax: Int64 = 300
 

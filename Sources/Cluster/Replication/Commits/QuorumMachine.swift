@@ -161,8 +161,8 @@ package struct QuorumMachine {
   /// mistaken for a clean shutdown.
   ///
   /// A lease that this member granted just before a restart is still binding. Leases are not stored on disk, so the
-  /// member assumes that it has granted one at `now`. The assumed lease includes the grace period, because a leader of
-  /// an earlier release uses that longer lease by default.
+  /// member assumes that it has granted one at `now`. The assumed lease includes the grace period, which errs on the
+  /// safe side.
   package mutating func started(now: Int64? = nil) -> [QuorumAction] {
     let mayHaveGrantedLease: Bool = promise.epoch > 0 && !plants.has(.restartVotesAtOnce)
     if let now, mayHaveGrantedLease {

@@ -34,7 +34,6 @@ extension DownstreamMachine {
         case Self.fieldExpiryCapability, Self.redis8Capability: candidate.fieldExpiries = .redis
         case Self.emptyCapability: candidate.holdsNothing = true
         case Self.returningCapability: candidate.isReturning = true
-        case Self.heartbeatCapability: candidate.takesHeartbeats = true
         case Self.comparisonCapability: candidate.comparesData = true
         case Self.reclaimCapability: candidate.reclaims = true
         case let name where name.hasPrefix(ReplicaPast.capabilityPrefix): candidate.past = ReplicaPast(capability: name)

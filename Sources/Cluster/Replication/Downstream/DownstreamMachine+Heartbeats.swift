@@ -1,16 +1,10 @@
 // A leader's heartbeats, which travel in a member's stream without being part of the log.
 extension DownstreamMachine {
+  /// A leader of 0.7.0 sends heartbeats only to the members that announce this.
   static let heartbeatCapability: String = "tern-heartbeats"
 
-  /// Whether this is a replica of an earlier release, which only knows the beats in the log.
-  package func needsLoggedBeats(_ id: Int) -> Bool {
-    index(of: id).map { !replicas[$0].candidate.takesHeartbeats } ?? false
-  }
-
   package mutating func scheduleHeartbeat(for id: Int) -> [DownstreamAction] {
-    guard let index = index(of: id), replicas[index].streams, replicas[index].candidate.takesHeartbeats else {
-      return []
-    }
+    guard let index = index(of: id), replicas[index].streams else { return [] }
     replicas[index].isHeartbeatDue = true
     return [.logAvailable(id)]
   }

@@ -4,6 +4,10 @@ extension DownstreamMachine {
 
   package mutating func noteMember(_ name: String, on id: Int) { candidates[id]?.member = name }
 
+  /// Whether the member on this connection runs 0.7.0 or later. A member does not state its release, but 0.7.0 was the
+  /// first to announce `comparisonCapability`.
+  package func isSupportedMember(_ id: Int) -> Bool { candidates[id]?.comparesData ?? false }
+
   /// Sends an empty line to the members that wait for a snapshot, which would otherwise give up their links.
   mutating func pingWaitingMembers(now: Int64) -> [DownstreamAction] {
     guard now - membersPingedAt >= Self.memberPingMilliseconds else { return [] }

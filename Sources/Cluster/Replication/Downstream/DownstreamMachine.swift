@@ -86,7 +86,6 @@ package struct DownstreamMachine {
     var isReturning: Bool = false
     var past: ReplicaPast?
     var reclaims: Bool = false
-    var takesHeartbeats: Bool = false
     var comparesData: Bool = false
     /// Its name in the quorum, once this leader has welcomed it.
     var member: String?
@@ -149,7 +148,6 @@ package struct DownstreamMachine {
     package var version: String? { candidate.version }
     package var isOnline: Bool { if case .online = phase { true } else { false } }
     package var streams: Bool { phase == .online(streams: true) }
-    package var comparesData: Bool { candidate.comparesData }
     var isMember: Bool { candidate.member != nil }
     package var group: Int? {
       switch phase {

@@ -6,7 +6,7 @@ package enum LeaseStanding: Int64, CoveredCase {
   case held = 0
   /// The follower has not asked for a lease, because it has had no reads lately or cannot reach its leader.
   case unasked
-  /// Leases are turned off with `tern-read-leases no`, or the leader runs an earlier release that does not offer them.
+  /// Leases are turned off with `tern-read-leases no`.
   case disabled
   /// The leader has no valid lease of its own, or is handing over its leadership.
   case unsteadyLeader
@@ -39,8 +39,7 @@ package struct LeaseNotice: Equatable, Sendable {
   package let committed: Int64
   package let standing: LeaseStanding
   package let order: Order
-  /// The class from which the follower may choose new ids. It is set only in a grant, and only if neither the leader
-  /// nor the follower runs release 0.6.0.
+  /// The class from which the follower may choose new ids. It is set only in a grant.
   package let idClass: IDClass?
 
   package init(committed: Int64, standing: LeaseStanding, order: Order, idClass: IDClass? = nil) {

@@ -46,7 +46,7 @@ package enum UpstreamAction: Hashable, Sendable {
   /// Close it; no `disconnected` is needed.
   case close(link: Int)
   case send(link: Int, [UInt8])
-  /// The answer to `usersDigest`; false for a Redis or an earlier release.
+  /// The answer to `usersDigest`; false for a Redis, and for a leader without discovery.
   case primarySharesUsers(Bool)
   /// An RDB begins. Load it next to the current data. `expectedBytes` is nil if the RDB ends with a mark; `replid` is
   /// nil if the primary only supports the old SYNC: then this node starts a new history at `offset`.
@@ -83,6 +83,8 @@ package enum UpstreamAction: Hashable, Sendable {
     link: Int, epoch: UInt64, leaderEnd: Int64, leaseMilliseconds: Int64, isLearner: Bool, lineage: String = "")
   /// The primary knows nothing of epochs. Answer with `admitted` or `turnedAway`.
   case metStranger(link: Int, reply: String)
+  /// The leader runs a release before 0.7.0. Answer with `turnedAway`.
+  case metOutdatedLeader(link: Int)
   /// Everything up to `offset` is applied. Send `REPLCONF ACK` with the offset that this node guarantees, which may be
   /// lower.
   case acknowledge(link: Int, offset: Int64)

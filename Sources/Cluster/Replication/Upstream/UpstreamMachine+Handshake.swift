@@ -71,6 +71,15 @@ extension UpstreamMachine {
       answerToMember(line, handshake, now: now, into: &actions)
       return
     }
+    // The second reply to the release probe can arrive before the owner has turned an outdated leader away.
+    if step == .admission, handshake.welcome != nil {
+      state = .handshake(handshake)
+      return
+    }
+    if step == .release {
+      answerToReleaseProbe(line, handshake: handshake, now: now, into: &actions)
+      return
+    }
     handshake.expected.removeFirst()
     let text = printable(line)
     let isError = line.first == UInt8(ascii: "-")

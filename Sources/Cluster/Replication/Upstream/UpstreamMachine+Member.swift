@@ -4,6 +4,12 @@ internal import TernWire
 // of a leader's data may come, nor be acknowledged, before its epoch was compared with the promise, and the promise is
 // on disk.
 extension UpstreamMachine {
+  /// Distinguishes a leader of 0.7.0 from an older one, since neither states its release in its welcome. Release 0.7.0
+  /// drops the malformed comparison message without a reply, so its first reply is the OK to the repeated capability. A
+  /// leader before 0.7.0 does not know the option, and first replies with an error.
+  private static let releaseProbe: [UInt8] =
+    command(["REPLCONF", "TERN-COMPARE", "?"]) + command(["REPLCONF", "capa", "psync2"])
+
   mutating func introduceMember(_ handshake: Handshake, into actions: inout [UpstreamAction]) {
     var handshake = handshake
     handshake.expected = [.member]
@@ -24,12 +30,15 @@ extension UpstreamMachine {
         actions += lose("Master replied with wrong +TERN syntax. (reply: \(text))", isClosed: false, now: now)
         return
       }
+      let welcome: UpstreamAction = .welcomed(
+        link: link, epoch: epoch, leaderEnd: end, leaseMilliseconds: lease,
+        isLearner: words.dropFirst(4).contains("learner"),
+        lineage: words.first { $0.hasPrefix("lineage=") }.map { String($0.dropFirst(8)) } ?? "")
+      guard words.contains(where: { $0.hasPrefix("release=") }) else {
+        return probeRelease(handshake, holding: welcome, into: &actions)
+      }
       awaitAdmission(handshake)
-      actions.append(
-        .welcomed(
-          link: link, epoch: epoch, leaderEnd: end, leaseMilliseconds: lease,
-          isLearner: words.dropFirst(4).contains("learner"),
-          lineage: words.first { $0.hasPrefix("lineage=") }.map { String($0.dropFirst(8)) } ?? ""))
+      actions.append(welcome)
     case "-STALEEPOCH", "-UNFENCED", "-NOLEADER", "-NOMEMBER", "-LOADING", "-NOAUTH", "-NOPERM", "-BUSY":
       actions += refused("The primary takes no follower now: \(Self.reason(line.dropFirst()))", now: now)
     case let word? where word.hasPrefix("-"):
@@ -38,6 +47,30 @@ extension UpstreamMachine {
       actions.append(.metStranger(link: link, reply: text))
     default:
       actions += lose("Unexpected reply from master during SYNC handshake: '\(text)'", isClosed: false, now: now)
+    }
+  }
+
+  private mutating func probeRelease(
+    _ handshake: Handshake, holding welcome: UpstreamAction, into actions: inout [UpstreamAction]
+  ) {
+    var handshake: Handshake = handshake
+    handshake.expected = [.release]
+    handshake.welcome = welcome
+    state = .handshake(handshake)
+    actions.append(.send(link: link, Self.releaseProbe))
+  }
+
+  mutating func answerToReleaseProbe(
+    _ line: [UInt8], handshake: Handshake, now: Int64, into actions: inout [UpstreamAction]
+  ) {
+    if line.starts(with: "+OK".utf8), let welcome: UpstreamAction = handshake.welcome {
+      awaitAdmission(handshake)
+      actions.append(welcome)
+    } else if line.starts(with: "-ERR Unrecognized REPLCONF option".utf8) {
+      awaitAdmission(handshake)
+      actions.append(.metOutdatedLeader(link: link))
+    } else {
+      actions += refused("The primary takes no follower now: \(Self.reason(line.dropFirst()))", now: now)
     }
   }
 

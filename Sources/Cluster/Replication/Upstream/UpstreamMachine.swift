@@ -85,7 +85,7 @@ package struct UpstreamMachine {
 
   struct Handshake: Sendable {
     enum Step: Hashable, Sendable {
-      case pong, auth, listeningPort, address, version, capabilities, member, admission, psync
+      case pong, auth, listeningPort, address, version, capabilities, member, release, admission, psync
     }
     /// Replies still to come, in order.
     var expected: [Step]
@@ -93,6 +93,8 @@ package struct UpstreamMachine {
     var movedAt: Int64
     /// The position that PSYNC has asked for.
     var requested: ResumePoint?
+    /// The `welcomed` action that is held back during the step `release`.
+    var welcome: UpstreamAction?
   }
 
   struct Transfer: Sendable {

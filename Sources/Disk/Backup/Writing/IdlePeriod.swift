@@ -15,7 +15,7 @@
 /// has removed an object itself.
 ///
 /// Reading the token also detects an unmounted volume or a failing store, and costs much less than an upload or a
-/// listing. Earlier releases of Tern ignore the token, and treat the idle heartbeat as an ordinary heartbeat.
+/// listing. Tern 0.4.0 ignores the token, and treats the idle heartbeat as an ordinary heartbeat.
 ///
 /// Only the thread that steps the `BackupMachine` uses this class.
 final class IdlePeriod {

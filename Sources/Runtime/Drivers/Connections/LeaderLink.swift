@@ -1,8 +1,7 @@
 package import TernEngine
 internal import TernNode
 
-/// A program's connections to a primary without a relay, such as a Redis or an earlier release, and to former ones.
-/// Used on the main loop.
+/// A program's connections to a primary without a relay, such as a Redis, and to former ones. Used on the main loop.
 ///
 /// A request whose caller has given up may still arrive. It must not overwrite what the caller writes next. On the same
 /// connection it cannot; before another one is used, a new generation of connections supersedes all earlier ones
@@ -79,7 +78,7 @@ final class LeaderLinks: @unchecked Sendable {
     for (old, link) in links where old.address != address || link.isOver { retire(link, at: old) }
     let access: ServerAccess = host.leaderAccess
     let run: String = host.withCore { $0.process.identity.runID }
-    // Redis and earlier releases ignore this.
+    // Redis ignores this.
     let origin: ServerLink.Greeting = .optional("CLIENT", "CAPA", "tern-from", run + "/program", "\(generation)")
     let link = ServerLink(host.mainLoop, address, access, greetings: Self.greetings(target, access) + [origin])
     links[target] = link

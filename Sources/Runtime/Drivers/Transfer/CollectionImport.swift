@@ -1,4 +1,5 @@
 internal import TernEngine
+internal import TernNode
 
 /// Sends a file to RECORDS IMPORT, in batches.
 ///
@@ -118,8 +119,6 @@ package struct CollectionImport {
   }
 
   private var isAtMark: Bool { position.rows == committedRows && mark["hash"]?.text == String(position.hash) }
-  /// The server has an earlier release, which knows fewer options.
-  private var isServerOlder: Bool { mark["keys"] == nil }
   private func number(_ name: String) -> Int { Int(mark[name]?.integerValue ?? 0) }
 
   private func ask(_ words: String...) throws(Malformed) -> RESPValue {
@@ -189,10 +188,10 @@ package struct CollectionImport {
     }
     let renames: [String] = options.renames.flatMap { ["RENAME", $0.column, $0.field] }
     // If one batch is the whole file, a broken reference undoes it.
-    let extent: [String] = start.rows == 0 && row == nil && !isServerOlder ? ["WHOLE"] : []
+    let extent: [String] = start.rows == 0 && row == nil ? ["WHOLE"] : []
     let rules: [String] = options.rules + renames + file.rules + extent
-    if isServerOlder, options.needsPresentServer || file.rules.contains("NOTATION") {
-      throw Malformed("the program has an earlier release of Tern, which cannot import this file with these options")
+    guard mark["keys"] != nil else {
+      throw Malformed("the program runs Tern 0.6.0 or earlier, and this tool is of \(TernVersion.current). Upgrade it")
     }
     let words: [[String]] = [command, ["AFTER"], start.words, [String(position.hash)], rules, ["ROWS"]]
     let request: [UInt8] = RESPCommand.encode(words.joined().map { Array($0.utf8) } + rows)
@@ -235,9 +234,6 @@ package struct CollectionImport {
 
   /// Rows may refer to later rows, so these references can only be checked at the end.
   private func checkReferences() throws(Malformed) {
-    guard !isServerOlder else {
-      throw Malformed("some rows refer to later ones: upgrade the program, or add --defer-references")
-    }
     var problems: [String] = []
     var start: Int64? = 0
     while let first: Int64 = start, problems.count < Self.problemsMax {

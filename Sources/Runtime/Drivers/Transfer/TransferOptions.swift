@@ -108,9 +108,6 @@ package struct TransferOptions {
     }
   }
 
-  /// A server of release 0.6 does not know these rules.
-  var needsPresentServer: Bool { existing == "update" || rules.contains("MATCH") || rules.contains("YEARS") }
-
   /// Splits `--name=value`, whose value may be empty.
   private static func nameAndValue(in word: String) -> [String] {
     word.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)

@@ -97,8 +97,6 @@ enum ReplicationCommands {
       return
     }
     if call.session.gates.contains(.loader) { return }
-    // A follower of an earlier release sends this when it meets a former leader's request in the log.
-    if node.quorum != nil, call.count == 4, call.is(1, "TERN-DIGEST") { return }
     if call.count == 5, call.is(1, "TERN-BEAT"), node.quorum != nil { return try node.takeHeartbeatAnswer(call) }
     if call.count >= 4, call.is(1, "TERN-HOLD"), node.quorum != nil { return try node.takeHolderMessage(call) }
     let id = Int(call.session.id)

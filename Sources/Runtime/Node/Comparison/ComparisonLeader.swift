@@ -14,8 +14,6 @@ struct ComparisonLink: Hashable {
 struct ComparisonFacts {
   /// The leader's own link comes first.
   var links: [ComparisonLink]
-  /// The followers of a release that has another digest, or none.
-  var olderMembers: Set<MemberName> = []
   var voters: [MemberName]
   /// Offsets in the log.
   var dataEnd: Int64

@@ -11,7 +11,7 @@ package import TernQuorum
 package enum ComparisonMessage: Hashable, Sendable {
   // From the leader.
 
-  /// This leader takes requests. One of an earlier release would answer them with an error in the stream.
+  /// This leader takes requests.
   case hello(isDisputed: Bool)
   /// Take a snapshot at this position of the stream, and send its sums.
   case begin(round: Int64, time: Int64, bucketCount: Int)

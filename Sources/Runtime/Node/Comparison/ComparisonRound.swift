@@ -134,10 +134,9 @@ struct ComparisonRound {
         result.absences.append(.init(member: participant.link.member, reason: participant.failure ?? ""))
       }
     }
-    let others: Set<MemberName> = facts.olderMembers.union(facts.voters).subtracting(participants.map(\.link.member))
+    let others: Set<MemberName> = Set(facts.voters).subtracting(participants.map(\.link.member))
     for member in others.sorted() {
-      let reason: String = facts.olderMembers.contains(member) ? "runs another release" : "was not following"
-      result.absences.append(.init(member: member, reason: reason))
+      result.absences.append(.init(member: member, reason: "was not following"))
     }
     judge(&result, facts)
     return result

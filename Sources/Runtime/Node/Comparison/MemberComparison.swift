@@ -108,7 +108,7 @@ package final class MemberComparison: NodePart {
     let isLeaderless: Bool = connection == nil && !requests.isEmpty
     leaderlessSince = isLeaderless ? leaderlessSince ?? steadyTime : nil
     guard let leaderlessSince, steadyTime - leaderlessSince >= Self.leaderWaitMilliseconds else { return }
-    failRequests(of: own, reason: "has no leader, or one of another release")
+    failRequests(of: own, reason: "has no leader")
   }
 
   /// Leaves the present round.

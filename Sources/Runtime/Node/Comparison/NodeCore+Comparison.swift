@@ -127,13 +127,10 @@ extension NodeCore {
     // The newest link comes first, in case an earlier one of the same member has not been closed yet.
     for replica in downstream.replicas.reversed() where replica.streams {
       guard let member: MemberName = quorum.leadership.members[replica.id] else { continue }
-      if !replica.comparesData {
-        facts.olderMembers.insert(member)
-      } else if !facts.links.contains(where: { $0.member == member }) {
-        // The connection may come from another address than the one on which the member listens.
-        let address: String = coordination?.coordinator.address(of: member)?.description ?? replica.name
-        facts.links.append(ComparisonLink(id: replica.id, member: member, address: address))
-      }
+      guard !facts.links.contains(where: { $0.member == member }) else { continue }
+      // The connection may come from another address than the one on which the member listens.
+      let address: String = coordination?.coordinator.address(of: member)?.description ?? replica.name
+      facts.links.append(ComparisonLink(id: replica.id, member: member, address: address))
     }
     return facts
   }

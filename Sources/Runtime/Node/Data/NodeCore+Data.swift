@@ -56,7 +56,7 @@ extension NodeCore {
       data.installSync()
       syncs.divergence = nil
       keepFunctions(load.functions)
-      // A leader that runs an earlier release sends no user table.
+      // Only a leader that shares users sends a user table.
       if let table: UserTable = load.users { users?.replaceTable(by: table) }
       if let replid: ReplicationID = load.replid {
         history.adoptFullResync(replid)

@@ -11,8 +11,7 @@ internal import TernReplication
 ///     REPLCONF TERN-LEASE history epoch committed required questions     ◀─ [member, questions]
 ///
 /// The reply grants a lease. It also says how many *questions* (requests for the commit offset) the follower has sent
-/// so far. The next request repeats that count along with the commit offset, and so answers those questions. Earlier
-/// releases reply with an error.
+/// so far. The next request repeats that count along with the commit offset, and so answers those questions.
 ///
 /// The mutex `state` guards the grants. Times are milliseconds of `NodeCore.steadyTime`.
 package final class BusyLease: Sendable {

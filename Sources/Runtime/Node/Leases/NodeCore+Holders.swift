@@ -13,11 +13,7 @@ package import TernReplication
 //     REPLCONF TERN-HOLD END -1                                  returns the lease
 //     REPLCONF TERN-HOLD committed standing time milliseconds    a `LeaseNotice`; -1 milliseconds recalls the lease
 //
-// If the request ends with `IDS`, the leader appends the two numbers of an `IDClass` to a grant. Release 0.6.0 does not
-// send `IDS`.
-//
-// A follower asks only if the leader has offered leases in the greeting of the `Relay`, so earlier releases never
-// receive these messages.
+// If the request ends with `IDS`, the leader appends the two numbers of an `IDClass` to a grant.
 
 extension NodeCore {
   func takeHolderMessage(_ call: Call) throws(CommandError) {

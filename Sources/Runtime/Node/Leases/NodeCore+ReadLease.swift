@@ -11,8 +11,7 @@ extension NodeCore {
   private var mayHoldLease: Bool {
     guard let quorum, quorum.usesReadLeases else { return false }
     guard quorum.readLease.clockMargin != nil, let link: RelayLink = relay?.follower.current else { return false }
-    let isOffered: Bool = link.offersLeases && link.stream == upstream.link
-    guard isOffered else { return false }
+    guard link.stream == upstream.link else { return false }
     let appliesStream: Bool = isConnectedToPrimary && stream.held.pieces.isEmpty
     return appliesStream && !shutdown.isUnderWay
   }
@@ -21,8 +20,7 @@ extension NodeCore {
   /// quorum.
   package var readLeaseStanding: LeaseStanding? {
     guard let quorum, offersQuorum, !leads else { return nil }
-    let isOffered: Bool = relay?.follower.current.map { $0.offersLeases || $0.phase != .ready } ?? true
-    return quorum.usesReadLeases && isOffered ? quorum.readLease.standing(now: steadyTime) : .disabled
+    return quorum.usesReadLeases ? quorum.readLease.standing(now: steadyTime) : .disabled
   }
 
   /// Returns the class of ids from which this member may choose a new id now. Returns nil on a follower without a read

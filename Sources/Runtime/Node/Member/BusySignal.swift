@@ -3,8 +3,7 @@ internal import TernEngine
 /// The message `REPLCONF TERN-PEER busy=<run>`, which tells the other instances that a member is alive although a long
 /// command holds its lock. `<run>` identifies the sender's process.
 ///
-/// The driver sends the message ten times a second, without taking the node's lock. Instances of earlier releases
-/// answer it with an error.
+/// The driver sends the message ten times a second, without taking the node's lock.
 package enum BusySignal {
   private static let prefix: String = "busy="
 

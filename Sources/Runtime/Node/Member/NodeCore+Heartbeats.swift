@@ -11,8 +11,7 @@ internal import TernReplication
 /// `end` is the end offset of the leader's log. `time` and `leaseEnd` are milliseconds of the leader's steady clock.
 ///
 /// A *beat*, in contrast, is a log entry that holds the commit offset, so that the files record what is committed (rule
-/// 12). The leader normally appends a beat only after new commits. While a member of an earlier release follows, which
-/// does not understand heartbeats, the leader appends a beat in every round of heartbeats.
+/// 12). The leader appends a beat only after new commits.
 ///
 /// Everything here runs under the node's lock.
 extension NodeCore {
@@ -40,11 +39,8 @@ extension NodeCore {
   /// Schedules a heartbeat for each connected member, and appends a beat to the log if one is needed.
   func sendHeartbeats() {
     guard let quorum else { return }
-    let members: [Int] = quorum.leadership.members.keys.sorted()
-    if quorum.point.needsBeat(dataEnd: dataEnd) || members.contains(where: { downstream.needsLoggedBeats($0) }) {
-      appendBeat()
-    }
-    for id in members { perform(downstream.scheduleHeartbeat(for: id)) }
+    if quorum.point.needsBeat(dataEnd: dataEnd) { appendBeat() }
+    for id in quorum.leadership.members.keys.sorted() { perform(downstream.scheduleHeartbeat(for: id)) }
   }
 
   /// Returns the lease notice and the heartbeat that are due on the member's connection `id`, or nil if neither is due.

@@ -54,6 +54,13 @@ extension NodeCore {
     perform(upstream.admitted(link: link, now: steadyTime))
   }
 
+  /// Refuses to follow a leader of a release before 0.7.0, whose protocol this member does not support.
+  func refuseOutdatedLeader(on link: Int) {
+    let reason: String = TernVersion.refusal(of: "the leader", by: "this member")
+    quorum?.refusals.latest = reason
+    perform(upstream.turnedAway(link: link, reason: reason, now: steadyTime))
+  }
+
   /// Sends an acknowledgement to the leader at once, if this node follows an epoch. Called when more of the log has
   /// reached the disk, and for the first acknowledgement on a new link.
   func acknowledgeFile() {
@@ -133,6 +140,11 @@ extension NodeCore {
       if let mixedCompany {
         return engine.unblock(session) { $0.error("ERR no epoch is led here. Mixed company: \(mixedCompany)") }
       }
+      guard downstream.isSupportedMember(Int(session.id)) else {
+        let reason: String = TernVersion.refusal(of: "the member \(printable(name.utf8))", by: "its leader")
+        quorum.refusals.latest = reason
+        return engine.unblock(session) { $0.error("NOMEMBER \(reason)") }
+      }
       quorum.machine?.forgetLearners(besides: Set(quorum.leadership.members.values))
       var hello = QuorumMachine.Hello.refused("NOLEADER this member does not lead an epoch")
       stepQuorum {
@@ -146,7 +158,9 @@ extension NodeCore {
         downstream.noteMember(name, on: Int(session.id))
         if users != nil { downstream.entitleToUsers(Int(session.id)) }
         let lineage: String = quorum.ancestry.lineage.map { " lineage=\($0.text)" } ?? ""
-        engine.unblock(session) { $0.simple("TERN \(epoch) \(end) \(lease)" + (isLearner ? " learner" : "") + lineage) }
+        let learner: String = isLearner ? " learner" : ""
+        let welcome: String = "TERN \(epoch) \(end) \(lease)\(learner)\(lineage) release=\(TernVersion.current)"
+        engine.unblock(session) { $0.simple(welcome) }
       case .refused(let text):
         quorum.refusals.latest = "\(name): \(text)"
         engine.unblock(session) { $0.error(text) }

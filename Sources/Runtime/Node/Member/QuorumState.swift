@@ -10,9 +10,9 @@ package import TernReplication
 /// otherwise lower a promise without being noticed.
 ///
 /// Version 3 of the format adds the line `owed`, which says that the member has lost data. A file without that line is
-/// still written as version 2. So earlier releases refuse to start on files that have lost data, but can start on all
-/// other files. The line `roster` is written only if the cluster uses discovery, and the lines `copy` and `disputed`
-/// only while they apply (see `DataStanding`).
+/// still written as version 2. So a release that reads only version 2 refuses to start on files that have lost data,
+/// but can start on all other files. The line `roster` is written only if the cluster uses discovery, and the lines
+/// `copy` and `disputed` only while they apply (see `DataStanding`).
 package enum QuorumState {
   package static let fileName: String = "tern-quorum.state"
   package static let bytesMax: Int = 64 << 10

@@ -17,7 +17,7 @@ package struct LoggedSnapshots {
     path = FilePaths.join(configuration.dataDirectory, ".\(configuration.dbfilename).logged")
   }
 
-  /// nil without the file, as in a directory of Redis or of an earlier release.
+  /// nil without the file, as in a directory of Redis or of 0.7.0 and before.
   var labels: [RDBLabel]? {
     guard let bytes: [UInt8] = try? fileSystem.contents(of: path, byteCountMax: 4096) else { return nil }
     return String(decoding: bytes, as: UTF8.self).split(separator: "\n").compactMap { line in

@@ -65,9 +65,6 @@ final class ProgramCalls: NodePart {
   /// The ID of the most recently created session. IDs start high enough never to collide with those of network clients.
   private var lastSessionID: Int64 = 1 << 62
   private var earliestDeadline: Int64 = .max
-  /// The ID of a replication stream whose leader relays for network clients but not for programs, because it runs an
-  /// earlier release.
-  var refusedStream: Int?
   /// A time of the steady clock, in milliseconds. This node has every write that was acknowledged before that time.
   var freshAt: Int64?
 

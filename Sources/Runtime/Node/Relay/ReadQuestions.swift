@@ -14,8 +14,8 @@ struct ReadQuestions {
     /// An answer to TERN-COMMITTED. It is sufficient only for reads that depend on nothing but the keys that they name
     /// (`PlainReads`).
     case plain(leaderTime: Int64)
-    /// An answer to TERN-READ, which is sufficient for any read. A leader of an earlier release sends no time.
-    case position(leaderTime: Int64?)
+    /// An answer to TERN-READ, which is sufficient for any read.
+    case position(leaderTime: Int64)
   }
 
   /// The open TERN-READ, which the leader answers only after its log is committed. At most one is open at a time, and
@@ -26,9 +26,6 @@ struct ReadQuestions {
   var plain: [(number: Int64, readers: [Session], askedAt: Int64)] = []
   /// The IDs of the waiting sessions for which TERN-COMMITTED is not enough, so that they need the next TERN-READ.
   var needingPosition: Set<Int64> = []
-  /// Whether the leader's answers to TERN-COMMITTED include the end of its data, which plain reads need. It becomes
-  /// false at the first answer from an earlier release, which omits that field.
-  var leaderNamesDataEnd: Bool = true
 
   var readers: [Session] { (position?.readers ?? []) + plain.flatMap(\.readers) }
 

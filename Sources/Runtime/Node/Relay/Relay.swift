@@ -56,15 +56,6 @@ package import TernEngine
 /// serving a silent link before the follower abandons it. Otherwise a BLPOP could still take an element after its
 /// client has received UNCERTAIN. Silence is measured in ticks rather than by the clock, so the time for which a
 /// process is suspended does not count.
-///
-/// ## Leaders of earlier releases
-///
-/// Each of these releases also lacks everything that is listed above it.
-///
-/// - A release that answers TERN-FROM with `OK commits` neither shares scripts nor tracks keys.
-/// - A release that answers TERN-FROM with a plain OK lacks TERN-COMMITTED.
-/// - A release that answers TERN-RELAY with a plain OK supports neither calls of programs nor TERN-VERSIONS.
-/// - The first releases refuse TERN-FROM, and lack TERN-HANGUP, TERN-LIMITS, TERN-LISTEN and keepalives.
 package final class Relay: NodePart {
   /// The kind of a message from the leader to the follower. The raw value is the first element of the message.
   enum Frame: Int64 {
@@ -85,16 +76,15 @@ package final class Relay: NodePart {
     /// A keepalive which shows that the leader is receiving bytes on this link. Pongs alone are not enough, because a
     /// ping can be stuck behind a long request.
     ///
-    /// The first such frame follows the greeting and announces capabilities. One extra number means that the leader
-    /// writes receipts (`LostReplies`) and supports TERN-HANGUP. A second number means that it offers read leases.
+    /// The first such frame follows the greeting, with two extra numbers. A follower of 0.7.0 needs them before it uses
+    /// receipts (`LostReplies`), TERN-HANGUP and read leases.
     case beat
     /// The leader accepts no more commands on this link. The frame says how many TERN-RUN requests have arrived; any
     /// later requests will never be executed.
     case superseded
     /// The leader has not run a call of the follower's program. The frame ends with the error text.
     case refused
-    /// The answer to TERN-COMMITTED. It has no further fields if the leader does not hold its lease. Earlier releases
-    /// omit the last field, the end of the data.
+    /// The answer to TERN-COMMITTED. It has no further fields if the leader does not hold its lease.
     case committed
     /// Announces that the leader has added or removed scripts. The fields are those of a `ScriptChange`.
     case script
@@ -146,7 +136,7 @@ package final class Relay: NodePart {
     follower = RelayFollower(node, holding: node.holding)
     leader = RelayLeader(node, holding: node.holding, clientLimit: node.clientLimit, scripts: scripts)
     lostReplies = LostReplies(follower)
-    hangUps = HangUps(follower, lostReplies: lostReplies, holding: node.holding)
+    hangUps = HangUps(follower, holding: node.holding)
     super.init(node.engine, node.effects)
   }
 

@@ -6,11 +6,9 @@ internal import TernReplication
 // other client. They differ only in how they end: the follower never executes them locally, and passes the outcome to
 // the call's completion instead.
 extension RelayFollower {
-  /// Whether the program's calls can go through the relay. It is false if the leader is known to be a Redis server, to
-  /// refuse this member's link, or to run a release that does not support such calls.
-  var carriesProgram: Bool {
-    !member.isMixed && refusedStream != member.streamLink && program.refusedStream != member.streamLink
-  }
+  /// Whether the program's calls can go through the relay. It is false if the leader is known to be a Redis server or
+  /// to refuse this member's link.
+  var carriesProgram: Bool { !member.isMixed && refusedStream != member.streamLink }
 
   func begin(_ call: ProgramCall) {
     let session: Session = program.open(call)
@@ -64,7 +62,7 @@ extension RelayFollower {
   /// Tells the leader which versions of records this member's program reads, if they have changed since the last
   /// report. The leader may then hand its role to this member (see `Takeover`).
   func reportVersions(on link: RelayLink) {
-    guard link.takesPrograms, link.versions != member.program.versions else { return }
+    guard link.versions != member.program.versions else { return }
     guard let name: String = member.quorum?.configuration.own, member.isReady else { return }
     link.versions = member.program.versions
     let pairs: [String] = link.versions.sorted { $0.key < $1.key }.flatMap { [$0.key, String($0.value)] }

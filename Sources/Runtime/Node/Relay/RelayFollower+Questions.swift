@@ -20,10 +20,9 @@ extension RelayFollower {
     let hasWaiters: Bool = !waiting.isEmpty || awaitsCommit
     guard hasWaiters, member.isConnectedToPrimary else { return }
     let clock: Int64 = steadyTime
-    let supportsPlainReads: Bool = link.namesCommits && link.questions.leaderNamesDataEnd
-    if supportsPlainReads, link.questions.allowsPlain(at: clock) { askForPlainReads(on: link, at: clock) }
+    if link.questions.allowsPlain(at: clock) { askForPlainReads(on: link, at: clock) }
     guard link.questions.position == nil else { return }
-    let readers: [Session] = takeReaders { !supportsPlainReads || link.questions.needingPosition.contains($0.id) }
+    let readers: [Session] = takeReaders { link.questions.needingPosition.contains($0.id) }
     guard !readers.isEmpty || mustAskForCommit(at: clock) else { return }
     link.questions.needingPosition.removeAll()
     link.questions.position = (readers, clock)
@@ -81,8 +80,8 @@ extension RelayFollower {
   ///   - dataEnd: The end of the leader's data. The log is committed up to this offset, and the readers must see it.
   ///   - logEnd: The end of the leader's log. After `dataEnd` it has only *beats*, entries that carry the commit offset
   ///     and change no data.
-  ///   - leaderTime: The leader's clock when it took the position, or nil if the leader runs an earlier release.
-  func takePosition(epoch: UInt64, dataEnd: Int64, logEnd: Int64, leaderTime: Int64?, on link: RelayLink) {
+  ///   - leaderTime: The leader's clock when it took the position.
+  func takePosition(epoch: UInt64, dataEnd: Int64, logEnd: Int64, leaderTime: Int64, on link: RelayLink) {
     guard let question = link.questions.position.take() else { return }
     guard follows(epoch: epoch, on: link) else {
       waiting += question.readers

@@ -6,7 +6,7 @@ internal import TernReplication
 // TERN-COMMITTED, which, unlike TERN-READ, does not wait for the commit of writes that are in flight.
 extension RelayFollower {
   var snapshots: SnapshotPublisher { member.program.snapshots }
-  var canAskForSnapshot: Bool { current.map { $0.phase == .ready && $0.namesCommits } ?? false }
+  var canAskForSnapshot: Bool { readyLink != nil }
 
   func askForSnapshot(_ completion: @escaping SnapshotPublisher.Completion) {
     guard canAskForSnapshot, snapshots.isPublishing, let link: RelayLink = current else { return completion(nil) }
@@ -27,11 +27,7 @@ extension RelayFollower {
     var dataEnd: (offset: Int64, time: Int64)?
     if fieldCount > 1, follows(epoch: UInt64(try number(1)), on: link) {
       required = plants(.readsBehindLeader) ? 0 : try number(3)
-      if fieldCount > 5 {
-        dataEnd = (offset: try number(5), time: try number(4))
-      } else {
-        link.questions.leaderNamesDataEnd = false
-      }
+      dataEnd = (offset: try number(5), time: try number(4))
     }
     let askedAt: Int64? = snapshots.takeAnswer(required: required) ?? takePlainAnswer(dataEnd: dataEnd, on: link)
     guard let askedAt, required != nil else { return }

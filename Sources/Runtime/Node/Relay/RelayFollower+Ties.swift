@@ -37,8 +37,6 @@ extension RelayFollower {
   /// - Returns: False if a command depends on state that was lost with an earlier leader: it continues that leader's
   ///   search cursor, or it is a WAIT for writes that the current leader may lack.
   func keepsTies(_ session: Session, deferral: Deferral, on link: RelayLink) -> Bool {
-    // A leader of an earlier release does not send its scripts to followers, so this member keeps its own copy.
-    if deferral.hasScripts, !link.sharesScripts { keepScripts(of: session, isNews: false) }
     guard deferral.ties.areNeeded else { return true }
     let epoch: UInt64 = followedEpoch
     var isIntact: Bool = true
@@ -52,12 +50,9 @@ extension RelayFollower {
   }
 
   /// Stores the scripts in the session's forwarded commands on this member, so that the client can call them by hash
-  /// later.
-  ///
-  /// - Parameter isNews: Whether the leader may never receive these commands. If so, the scripts are also offered to
-  ///   the leader.
-  func keepScripts(of session: Session, isNews: Bool) {
-    engine.routing.forEachForwarded(of: session) { engine.scripting.learn(from: $0, isNews: isNews) }
+  /// later. The scripts are also offered to the leader, which may never receive these commands.
+  func keepScripts(of session: Session) {
+    engine.routing.forEachForwarded(of: session) { engine.scripting.learn(from: $0) }
     scripts?.publish()
   }
 

@@ -42,8 +42,8 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   /// The earliest times of the steady clock at which the next link may be opened. `urgent` applies while clients are
   /// waiting for the leader, and `idle` applies otherwise.
   private var opensAt: (urgent: Int64, idle: Int64) = (.min, .min)
-  /// The ID of a replication stream whose leader does not relay for this member, because it runs an earlier release or
-  /// has refused the link. No further link is opened while that stream lasts.
+  /// The ID of a replication stream whose leader has refused the link. No further link is opened while that stream
+  /// lasts.
   private(set) var refusedStream: Int?
   /// The ID of the replication stream during which a failure of the relay was last logged. Only the first failure of
   /// each stream is logged.
@@ -268,7 +268,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
         return awaitPosition([session], on: link)
       }
       runReads(of: session, laterByteCount: reads.laterByteCount)
-    case .position(let leaderTime?) where !session.gates.contains(.program):
+    case .position(let leaderTime) where !session.gates.contains(.program):
       // Judge expiry by the time of the leader's answer. A key that has expired here since then may have been extended
       // by a later write on the leader, and the keys of a command such as SCAN cannot be checked in advance.
       withClock(setBackTo: leaderTime, ownTime: member.now) { runReads(of: session, laterByteCount: allLaterBytes) }
@@ -391,7 +391,6 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
         guard isOverdue || isFirstStall else { continue }
         hasGreetingStalled = true
         retire(link)
-      case .ready where link.isLegacy: link.silence = RelayLink.Silence()
       case .ready:
         if isOverdue || link.silence.ticksWithLiveStream > silentTicksMax / 2 {
           retire(link)
@@ -492,28 +491,19 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
       let text: String = printable((reply.text ?? "").utf8, count: 120)
       let isTemporary: Bool = ["NOLEADER", "LOADING", "BUSY", "ERR max number"].contains { text.hasPrefix($0) }
       if isTemporary { throw .init(text) }
-      guard repliesLeft == 1 else {
-        // The leader has refused AUTH or TERN-RELAY for a lasting reason, so no further link is tried until the
-        // replication stream is replaced.
-        refusedStream = link.stream
-        updateDeferralRules()
-        throw .init(text)
-      }
-      link.release = .first
+      // The leader has refused the link for a lasting reason, so no further link is tried until the replication stream
+      // is replaced.
+      refusedStream = link.stream
+      updateDeferralRules()
+      throw .init(text)
     }
-    if repliesLeft == 1, !reply.isError { link.release = RelayLink.Release(reply: reply.text ?? "") }
+    if repliesLeft == 1 { link.scriptsDigest = String((reply.text ?? "").dropFirst(Relay.originReply.count)) }
     link.silence = RelayLink.Silence()
     link.phase = repliesLeft > 0 ? .greeting(missingReplies: repliesLeft) : .ready
     guard repliesLeft == 0 else { return }
     hasGreetingStalled = false
-    link.takesPrograms = reply.text == Relay.greeting
-    if !link.takesPrograms { program.refusedStream = link.stream }
-    engine.deferring.subscribers = !link.isLegacy
-    if link.isLegacy {
-      subscribers.end(committed: committed)
-    } else {
-      subscribers.reportAll(on: link)
-    }
+    engine.deferring.subscribers = true
+    subscribers.reportAll(on: link)
   }
 
   private func take(_ frame: RESPValue, on link: RelayLink) throws(RESPReplyParser.Malformed) {
@@ -534,8 +524,8 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     if showsLeaderReceives { link.silence = RelayLink.Silence() }
     switch kind {
     case .position:
-      let time: Int64? = fields.count > 4 ? try number(4) : nil
-      if let time, let question = link.questions.position { takeLeaderTime(time, askedAt: question.askedAt) }
+      let time: Int64 = try number(4)
+      if let question = link.questions.position { takeLeaderTime(time, askedAt: question.askedAt) }
       let epoch = UInt64(try number(1))
       takePosition(epoch: epoch, dataEnd: try number(2), logEnd: try number(3), leaderTime: time, on: link)
     case .committed: try takeCommitReport(fieldCount: fields.count, number: number, on: link)
@@ -543,9 +533,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
       guard link.phase == .ready else { return }
       takeLeaderTime(try number(3), askedAt: try number(2))
       subscribers.release(upTo: try number(1), committed: committed)
-    case .beat:
-      if fields.count > 1 { member.relay?.lostReplies.noteCapable(link) }
-      if fields.count > 2 { link.offersLeases = true }
+    case .beat: break
     case .noPosition: retire(link)
     case .script: try scripts?.take(fields, from: link, leads: member.leads)
     case .output:
@@ -614,7 +602,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
       return endCall(of: run.session, failure: .lost("the leader did not answer"))
     }
     member.endReadLease()
-    if deferral.hasScripts { keepScripts(of: run.session, isNews: true) }
+    if deferral.hasScripts { keepScripts(of: run.session) }
     noteFailure(of: run.session)
     for _ in 0..<run.missingReplies where !deferral.isMuted {
       run.session.reply.error("UNCERTAIN the leader did not answer; the command may or may not have been applied")

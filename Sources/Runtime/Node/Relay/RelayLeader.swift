@@ -75,18 +75,17 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
       call.reply.integer(position.offset)
     case .begin:
       guard member.leads else { throw CommandError(engine.settings.notLeaderText) }
-      let follower: FollowerConnection =
-        followers[session.id] ?? FollowerConnection(session, isLegacy: session.origin == nil)
+      guard session.origin != nil else { throw CommandError("ERR REPLCONF TERN-FROM must come first") }
+      let follower: FollowerConnection = followers[session.id] ?? FollowerConnection(session)
       followers[session.id] = follower
       clientLimit.noteMember(session)
-      if follower.isLegacy { engine.sessions.introduce(session, as: Origin(name: [], number: 0)) }
       // The link's own output must not wait for a commit. Replies have already waited in their proxies by the time they
       // are written to the link.
       session.isAsynchronous = true
       session.name = Array("tern-relay".utf8)
       call.reply.simple(Relay.greeting)
-      // The two numbers announce that this leader writes receipts and offers read leases.
-      if !follower.isLegacy { send(.beat, numbers: [1, 1], to: follower) }
+      // The two numbers tell a follower of 0.7.0 that this leader writes receipts and offers read leases.
+      send(.beat, numbers: [1, 1], to: follower)
       requests.append((follower, request))
     default:
       guard let follower = followers[session.id] else { throw CommandError("ERR REPLCONF TERN-RELAY must come first") }
@@ -220,7 +219,7 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
         default: break
         }
       }
-      send(follower.isLegacy ? .noPosition : .superseded, numbers: [follower.runCount], to: follower)
+      send(.superseded, numbers: [follower.runCount], to: follower)
     }
   }
 
@@ -408,8 +407,6 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
 /// follower.
 private final class FollowerConnection {
   let session: Session
-  /// Whether the follower runs one of the first releases, which do not send TERN-FROM.
-  let isLegacy: Bool
   var proxies: [Int64: Proxy] = [:]
   /// The access rules of each client whose user is restricted on the follower, as reported by TERN-LIMITS.
   var users: [Int64: User] = [:]
@@ -428,10 +425,7 @@ private final class FollowerConnection {
   var isWoundDown: Bool = false
   var takeover: Takeover?
 
-  init(_ session: Session, isLegacy: Bool) {
-    self.session = session
-    self.isLegacy = isLegacy
-  }
+  init(_ session: Session) { self.session = session }
 
   var isSuperseded: Bool { session.gates.contains(.superseded) }
 

@@ -54,27 +54,6 @@ final class RelayLink {
     case retired
   }
 
-  /// Which release of Tern the leader runs, judged by its reply to TERN-FROM.
-  enum Release: Equatable {
-    /// One of the first releases, which refuse TERN-FROM.
-    case first
-    /// A release that accepts TERN-FROM, but lacks TERN-COMMITTED.
-    case namingOrigins
-    /// A release that supports TERN-COMMITTED, but does not share scripts.
-    case namingCommits
-    /// A release that supports both TERN-COMMITTED and TERN-SCRIPTS. `digest` identifies the scripts that the leader
-    /// had at the handshake.
-    case sharingScripts(digest: String)
-
-    init(reply: String) {
-      if reply.hasPrefix(Relay.originReply) {
-        self = .sharingScripts(digest: String(reply.dropFirst(Relay.originReply.count)))
-      } else {
-        self = reply == "OK commits" ? .namingCommits : .namingOrigins
-      }
-    }
-  }
-
   /// Counts the ticks since the leader last showed that it receives requests on this link.
   struct Silence {
     var ticks: Int = 0
@@ -88,10 +67,8 @@ final class RelayLink {
   /// stream ends.
   let stream: Int
   var phase: Phase = .connecting
-  var release: Release = .namingOrigins
-  /// Whether the leader supports calls of the program (`Relay.Flag.isProgram`) and TERN-VERSIONS.
-  var takesPrograms: Bool = false
-  var offersLeases: Bool = false
+  /// The digest of the scripts that the leader had at the handshake.
+  var scriptsDigest: String = ""
   /// The record versions, by collection, that were last reported to the leader with TERN-VERSIONS.
   var versions: [String: Int] = [:]
   var silence: Silence = Silence()
@@ -115,10 +92,6 @@ final class RelayLink {
     self.stream = stream
   }
 
-  var isLegacy: Bool { if case .first = release { true } else { false } }
-  var sharesScripts: Bool { if case .sharingScripts = release { true } else { false } }
-  var namesCommits: Bool { sharesScripts || release == .namingCommits }
-
   /// Long payloads are split into arguments of this many bytes, which is below the lowest possible
   /// `proto-max-bulk-len`.
   private static let pieceBytes: Int = 512 << 10
@@ -138,30 +111,18 @@ final class RelayLink {
   func reportLimits(of session: Session) {
     let limits: [UInt8] = session.user?.limits ?? []
     let reportedLimits: [UInt8] = clients.updateValue(limits, forKey: session.id) ?? []
-    guard limits != reportedLimits, !isLegacy else { return }
+    guard limits != reportedLimits else { return }
     RESPCommand.encode(
       ["REPLCONF", "TERN-LIMITS", String(session.id)].map { Array($0.utf8) } + [limits], into: &output)
   }
 
-  /// Sends a script to the leader. A leader that does not support TERN-SCRIPT gets SCRIPT LOAD instead, on behalf of
-  /// client 0. No such client exists, so the follower drops the reply.
+  /// Sends a script to the leader.
   func offer(_ script: ScriptChange) {
-    func send(_ words: [String], payload bytes: [UInt8]) {
-      let pieces: [[UInt8]] = stride(from: 0, to: bytes.count, by: Self.pieceBytes).map {
-        Array(bytes[$0...].prefix(Self.pieceBytes))
-      }
-      RESPCommand.encode((["REPLCONF"] + words).map { Array($0.utf8) } + pieces, into: &output)
+    let words: [[UInt8]] = ["REPLCONF", "TERN-SCRIPT", String(script.kind.rawValue)].map { Array($0.utf8) }
+    let pieces: [[UInt8]] = stride(from: 0, to: script.source.count, by: Self.pieceBytes).map {
+      Array(script.source[$0...].prefix(Self.pieceBytes))
     }
-    guard !sharesScripts else {
-      return send(
-        ["TERN-SCRIPT", String(script.kind.rawValue), String(decoding: script.sha1, as: UTF8.self)],
-        payload: script.source)
-    }
-    let flags: String = "2" + String(UnicodeScalar(Relay.Flag.isProgram))
-    send(
-      ["TERN-RUN", "0", "0", flags, "", ""],
-      payload: RESPCommand.encode([Array("SCRIPT".utf8), Array("LOAD".utf8), script.source]))
-    runCount += 1
+    RESPCommand.encode(words + [script.sha1] + pieces, into: &output)
   }
 
   /// Appends a TERN-RUN request with the session's deferred commands to `output`, and records the run.

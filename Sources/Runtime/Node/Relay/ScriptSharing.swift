@@ -46,10 +46,10 @@ final class ScriptSharing: NodePart {
     // Scripts now run on the leader, so the local cache's order of use goes stale. It must not decide which scripts are
     // evicted if this member leads again.
     engine.scripting.discardCompiled()
-    if link.release != .sharingScripts(digest: digest) {
+    if link.scriptsDigest != digest {
       for script in engine.scripting.known.texts.all { link.offer(script) }
     }
-    if link.sharesScripts { link.output += RESPCommand.encode("REPLCONF", "TERN-SCRIPTS", digest) }
+    link.output += RESPCommand.encode("REPLCONF", "TERN-SCRIPTS", digest)
   }
 
   /// Applies a change of the scripts that a leader has sent.

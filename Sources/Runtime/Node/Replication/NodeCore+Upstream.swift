@@ -111,6 +111,7 @@ extension NodeCore {
         on: link, epoch: epoch, leaderEnd: end, leaseMilliseconds: lease, isLearner: isLearner,
         lineage: Lineage(lineage))
     case .metStranger(let link, let reply): metStranger(on: link, reply: reply)
+    case .metOutdatedLeader(let link): refuseOutdatedLeader(on: link)
     case .acknowledge(let link, let offset):
       quorum?.acknowledge(offset, synced: upstream.fsyncedOffset, on: link, isMixed: isMixed)
     case .discardPartialCommand: stream.discardPartialCommand(engine)

@@ -44,8 +44,8 @@ struct MemberStanding {
 
   var lowestCursor: Int64? { node.downstream.lowestCursor }
 
-  /// The followers that do not share users.
-  var olderMembers: [MemberName] {
+  /// The followers that do not share users, because they have a fixed list of members.
+  var membersWithoutSharedUsers: [MemberName] {
     let members: [Int: MemberName] = node.quorum?.leadership.members ?? [:]
     return members.filter { usersDigest(of: $0.key) == nil }.sorted { $0.key < $1.key }.map(\.value)
   }

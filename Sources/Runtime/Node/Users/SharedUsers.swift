@@ -4,11 +4,11 @@ import TernQuorum
 /// The users of a cluster with discovery.
 ///
 /// A change is a message in the log, with the user's whole new definition. So it is committed, stored, backed up and
-/// cut off like a write, while no command about keys can reach it, and Redis and earlier releases skip it. Snapshots
-/// have the `UserTable` in an auxiliary field.
+/// cut off like a write, while no command about keys can reach it, and Redis skips it. Snapshots have the `UserTable`
+/// in an auxiliary field.
 ///
-/// An earlier release drops that field when it rewrites its files. Each member therefore names the digest of its table
-/// in the handshake, and a leader with another one logs its whole table.
+/// Releases before 0.5.0 drop that field when they rewrite their files. Each member therefore names the digest of its
+/// table in the handshake, and a leader with another one logs its whole table.
 ///
 /// A change such as `ACL DELUSER ada`, sent to a follower, reaches all members in three steps.
 ///
@@ -102,8 +102,8 @@ final class SharedUsers: NodePart {
   /// Whether the log may grow by an entry that has not passed the gates of a command.
   var mayAppend: Bool { engine.gates.isDisjoint(with: [.paused, .busy, .loading]) && !member.isStopping }
 
-  /// Under a leader of an earlier release, users change on each member. The table would undo such a change at the next
-  /// start.
+  /// Under a leader with a fixed list of members, users change on each member. The table would undo such a change at
+  /// the next start.
   func refusal(ofLocalChange names: [[UInt8]]) -> String? {
     guard !member.isMixed,
       let name: [UInt8] = names.first(where: { table.entries[$0] != nil && !engine.access.isPerMember($0) })
@@ -112,8 +112,8 @@ final class SharedUsers: NodePart {
     }
     return
       """
-      ERR the cluster shares the user '\(printable(name))', but its leader is of an earlier release. Hand over to \
-      an upgraded member first
+      ERR the cluster shares the user '\(printable(name))', but its leader does not share users. Hand over to \
+      a member with tern-join first
       """
   }
 
@@ -165,10 +165,11 @@ extension SharedUsers: UserAuthority {
     }
     append(changes, caller: caller)
     caller.noteLoggedChange()
-    for name in member.olderMembers {
+    for name in member.membersWithoutSharedUsers {
       log(
         .warning,
-        "The member \(name) does not share the cluster's users. Upgrade it, or repeat the change of users there.")
+        "The member \(name) does not share the cluster's users. Give it tern-join, or repeat the change of users there."
+      )
     }
   }
 

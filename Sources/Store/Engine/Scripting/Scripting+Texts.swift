@@ -71,9 +71,9 @@ extension Scripting {
 
   /// Keeps the script of a client's command that does not run here. Some clients send a script once for each
   /// connection, whatever the reply.
-  package func learn(from call: Call, isNews: Bool) {
+  package func learn(from call: Call) {
     func keep(_ kind: ScriptChange.Kind, _ source: [UInt8]) {
-      adopt(ScriptChange(kind, sha1: Array(Hex.text(SHA1.digest(source)).utf8), source: source), isNews: isNews)
+      adopt(ScriptChange(kind, sha1: Array(Hex.text(SHA1.digest(source)).utf8), source: source), isNews: true)
     }
     switch call.command.pointee.fullName {
     case "eval", "eval_ro": keep(.evaluated, call.bytes(1))

@@ -110,7 +110,7 @@ package struct Routing {
     guard rules.writes, call.command.pointee.flags.contains(.runsScript), !session.gates.contains(.unauthenticated),
       !session.gates.contains(.restricted) || engine.isAllowed(session, call.command, call.arguments, call.count)
     else { return }
-    engine.scripting.learn(from: call, isNews: true)
+    engine.scripting.learn(from: call)
   }
 
   /// For an EXEC whose watches have ended with their leader.

@@ -221,11 +221,11 @@ extension URL: Indexable {
 /// Strings that are equal in Swift are the same id. A new record's id is stored with composed characters (Unicode's
 /// normalization form C), which Redis clients should use, too.
 ///
-/// If a Redis client or an older release has stored a record under another spelling, the record keeps that spelling,
-/// which always finds it. Equal strings find the record once the process has indexed it, for up to 250,000 such ids. On
-/// a Redis Cluster, that may never happen. If the record is not found, an insert can add a second record with an equal
-/// id, as a Redis client always can. ``TernRecords/problems()`` lists records with equal ids. To correct the spelling,
-/// delete the record and insert it again from Swift.
+/// If a Redis client or a release before 0.6.0 has stored a record under another spelling, the record keeps that
+/// spelling, which always finds it. Equal strings find the record once the process has indexed it, for up to 250,000
+/// such ids. On a Redis Cluster, that may never happen. If the record is not found, an insert can add a second record
+/// with an equal id, as a Redis client always can. ``TernRecords/problems()`` lists records with equal ids. To correct
+/// the spelling, delete the record and insert it again from Swift.
 public protocol RecordID: Indexable, Hashable {
   /// How the id is written in a key.
   @_documentation(visibility: internal)

@@ -6,9 +6,9 @@ internal import TernSharding
 /// The keys at which the record with a text id may be.
 ///
 /// Swift takes "é" as one scalar and as two for the same string. A new record gets the composed spelling (Unicode's
-/// form C), so that equal ids meet at one key. Redis clients and older releases store any spelling, and those records
-/// stay where they are. The spellings of a text are too many to try, so the process remembers the uncomposed ones that
-/// it has indexed.
+/// form C), so that equal ids meet at one key. Redis clients and releases before 0.6.0 store any spelling, and those
+/// records stay where they are. The spellings of a text are too many to try, so the process remembers the uncomposed
+/// ones that it has indexed.
 struct IDSpellings: Hashable, Sendable {
   /// The caller's spelling comes first, so that two stored records with equal ids both stay reachable.
   let keys: [Bytes]

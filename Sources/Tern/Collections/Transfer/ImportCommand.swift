@@ -13,7 +13,7 @@ struct ImportCommand {
     /// Its absence shows that somebody has deleted the imported records, which a later run must then not skip.
     var lastKey: Bytes?
     var firstNewID: Int?
-    // The mark of an earlier release lacks these two.
+    // The mark of 0.6.0 lacks these two.
     var changed: Int?
     var warnings: ImportWarnings?
   }

@@ -4,8 +4,8 @@ internal import TernEngine
 ///
 /// That form has no types: `1` may be true, a number or a text. A type whose `init(from:)` tries one after the other
 /// takes the first that fits. So the sender reads its own value back, and if that changes it, sends a mark and the
-/// value as JSON instead. The mark is not UTF-8, so an older release throws instead of taking it for a text. All other
-/// values are the same in every release.
+/// value as JSON instead. The mark is not UTF-8, so a release before 0.6.0 throws instead of taking it for a text. All
+/// other values are the same in every release.
 enum ExactForm {
   private static let mark: [UInt8] = [0xFF] + "tern:json:".utf8
 

@@ -75,7 +75,7 @@ final class ClosureWrite {
         let (leader, sender): (LeaderView, Int) = pump.observeLeader()
         // A closure that must not run twice cannot be rehearsed, so it fails unless this node leads.
         guard leader.isHere || call.options.runsOnce else {
-          return try rehearse(body, call: call, pump: pump, for: leader.dialect)
+          return try rehearse(body, call: call, pump: pump, for: leader)
         }
         let name = Reservations.Name(sender: sender, claim: call.claimName)
         return try runOnLeader(body, call: call, pump: pump, as: name)
@@ -192,10 +192,10 @@ final class ClosureWrite {
 
   /// Runs the closure on this follower's data and undoes it. Normally returns a request to send its writes and its
   /// footprint to the leader.
-  private func rehearse(_ body: Body, call: CommitCall, pump: CommitPump, for dialect: Dialect) throws
+  private func rehearse(_ body: Body, call: CommitCall, pump: CommitPump, for leader: LeaderView) throws
     -> CommitRequest?
   {
-    guard dialect != .plainCommands else { throw TernError.noTransactions }
+    guard leader.dialect == .batches else { throw leader.transactionRefusal }
     let engine: Engine = pump.core.engine
     if let refusal: CommandError = pump.core.hostRefusal(writes: false, now: pump.time) { throw TernError(refusal) }
     let db = try Reader(engine, call.options.database, coder: pump.driver.coder)
@@ -204,12 +204,11 @@ final class ClosureWrite {
     if let time: Int64 = rehearsalTime.take() { engine.leaderClockOffset = time &- engine.now }
     engine.programCalls &+= 1
     ids = ids ?? CallIDs(on: pump.core)
-    if dialect != .batches { mayChain = false }
     var pending: PendingWrites? = mayChain ? call.pendingWrites.take() : nil
     ids?.beginRun(on: pump.core, after: pending?.guessedIDs ?? [:])
     var tracker: KeyTracker? = KeyTracker()
     tracker?.ranges = RangeReads()
-    tracker?.ids = dialect == .batches ? ids : nil
+    tracker?.ids = ids
     let database: TernEngine.Database = db.database
     var pendingByteCount: Int = 0
     var writes: PendingWrites?
@@ -236,7 +235,6 @@ final class ClosureWrite {
     let entry = CommitEntry(.effects(failure == nil ? effects : []))
     if let tracker { entry.footprint = Footprint(tracker, in: db, at: pump.core.position) }
     if failure == nil { entry.ids = usedIDs + (ids?.uses ?? []) }
-    entry.isSingleCommit = dialect == .singleCommits
     entry.writes = writes
     if let contendedKey: Bytes = call.contendedKey, writes?.values[contendedKey] != nil {
       hasCompeted = call.reruns > 0 || pending?.values[contendedKey] != nil
@@ -287,5 +285,5 @@ extension CommitHost {
 extension TernError {
   static let noTransactions: TernError = TernError(
     .unknownCommand,
-    "the leader does not know \(CommitCommand.name): it is an older release of Tern, a tern-server or a redis-server")
+    "the leader does not know \(CommitCommand.name): it is a tern-server or a redis-server")
 }

@@ -23,8 +23,8 @@ internal import TernNode
 // Collections use a `RecordStore` for the chosen destination, and the services use a `ServiceStore`.
 //
 // Three folders of `Tern/Commits` support these steps. `IDs` has the code that chooses new ids and checks them.
-// `Evidence` removes old receipts, and decides what a missing receipt proves. `Older` has the forms of a write that
-// earlier releases use.
+// `Evidence` removes old receipts, and decides what a missing receipt proves. `Plain` writes single keys on a leader
+// that lacks or denies transactions.
 
 /// The operations that an awaited write needs from the instance on which it starts. The leader handles of real nodes
 /// and of simulated instances conform.

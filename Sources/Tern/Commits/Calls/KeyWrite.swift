@@ -43,7 +43,7 @@ struct KeyWrite {
   }
 
   /// Whether the change uses an id that another call may also have chosen. Only a `Referee` can check such an id, so
-  /// the change must not be sent to an older leader.
+  /// the change must not be sent as a plain command.
   var hasUncheckedID: Bool { change?.ids.first?.needsCheck == true }
 
   /// Returns how far to advance the counter after an id turned out to be taken. The step doubles each time, because

@@ -31,8 +31,6 @@ package final class CommitEntry {
   @exclusivity(unchecked) var localWork: ((Engine) throws -> Void)?
   /// The commands in the form in which they are sent to a leader that does not accept batches.
   @exclusivity(unchecked) var forwarded: ForwardedBatch?
-  /// Whether the entry was built for an older leader that takes one transaction at a time (`Dialect.singleCommits`).
-  @exclusivity(unchecked) var isSingleCommit: Bool = false
   /// The value that an update leaves in the key of its `ContendedKeyQueue`. It is `.some(nil)` if the entry deletes the
   /// key, and nil if the entry is not an update that changes the key.
   @exclusivity(unchecked) var newValue: Bytes??

@@ -8,9 +8,9 @@ internal import TernSharding
 /// A region of a `Footprint`, which lists the index ranges that a call has read, carries the fingerprint of all indexes
 /// together. It also carries a *label* for each tree that it uses, which is the fingerprint of that tree alone. With
 /// labels, a leader can check the ranges even if its other indexes differ. A label is sent as an empty range with the
-/// tree's fingerprint as its lower bound, so a leader of an older release just finds no entries in it.
+/// tree's fingerprint as its lower bound.
 struct IndexFingerprints: Sendable {
-  /// The fingerprint of all indexes together. Older releases compute the same value, so its formula must not change.
+  /// The fingerprint of all indexes together. Release 0.7.0 computes the same value, so its formula must not change.
   let whole: Int64
   /// The label of each tree, indexed by the tree's number.
   private let labels: [ByteRange]

@@ -15,8 +15,7 @@ internal import TernEngine
 /// `maxmemory`.
 struct Receipt {
   static let prefix: String = "__tern:commit:"
-  /// The receipt lifetime that is sent because leaders of earlier releases require one. A century is long enough that
-  /// no jump of their clocks makes the receipt expire.
+  /// The receipt lifetime in a batch. Leaders ignore its duration, but the batch format of 0.7.0 has the field.
   private static let centuryMilliseconds: Int = 3_155_760_000_000
 
   var key: Bytes
@@ -26,8 +25,8 @@ struct Receipt {
   /// unless somebody has removed it.
   var replacesEarlier: Bool = false
 
-  /// The value of the lifetime field in a request. One extra millisecond encodes `replacesEarlier`, because earlier
-  /// releases would refuse a batch with an additional field.
+  /// The value of the lifetime field in a request. One extra millisecond encodes `replacesEarlier`, because 0.7.0 would
+  /// refuse a batch with an additional field.
   var milliseconds: Int { Self.centuryMilliseconds + (replacesEarlier ? 1 : 0) }
 
   init(key: Bytes, number: Int, milliseconds: Int = 0) {

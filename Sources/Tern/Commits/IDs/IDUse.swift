@@ -57,8 +57,7 @@ struct IDUse {
 
 // The wire format of an `IDUse` is its counter, its last id, an optional grant (first id and term), and an optional
 // first guessed id. Ids chosen under a read lease set both optional parts, and store their step in the field of the
-// term. A real term is a hash, so the small step can be told from it. A leader of release 0.6.0 knows no such ids: it
-// reads them as a grant from another leader, and therefore checks them as a guess.
+// term. A real term is a hash, so the small step can be told from it.
 
 extension PackedWriter {
   mutating func add(_ use: IDUse) {
@@ -76,8 +75,8 @@ extension PackedWriter {
 }
 
 extension PackedReader {
-  /// Reads one packed `IDUse` and appends it to `uses`. A member of release 0.6.0 may have packed a grant and a guess
-  /// together, which are appended as two uses.
+  /// Reads one packed `IDUse` and appends it to `uses`. A grant and a guess that are packed together are appended as
+  /// two uses.
   mutating func readIDUse(into uses: inout [IDUse]) throws(CommandError) {
     let counter: Bytes = try bytes()
     let last: Int = try integer()

@@ -34,7 +34,7 @@ extension Writer {
   private var sequences: Sequences? { Referee.current(in: database.engine)?.sequences }
 
   /// Raises the counter so that it never hands out these ids, which were chosen outside the closure. It does nothing if
-  /// the closure runs for an older leader or for a Redis Cluster, where raising the counter would cause conflicts.
+  /// the closure runs for a Redis Cluster, where raising the counter would cause conflicts.
   borrowing func markUsed(_ use: IDUse) {
     if let ids: CallIDs = reader.direct.tracker?.ids { return ids.raise(use.counter, to: use.last) }
     let runsOnRealData: Bool = reader.direct.tracker?.ranges == nil && !runsOnCopies

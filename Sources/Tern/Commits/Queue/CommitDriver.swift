@@ -16,7 +16,7 @@ package protocol CommitDriver: AnyObject, Sendable {
   var coder: any ValueCoder { get }
   /// The current time in milliseconds on the steady clock.
   var now: Int64 { get }
-  /// The dialect that the queue tries first with each new leader. It is `batches`, except in tests of older dialects.
+  /// The dialect that the queue tries first with each new leader. It is `batches`, except in tests of plain commands.
   var firstDialect: Dialect { get }
 
   /// Schedules a call of `CommitPump.run` as soon as possible. The caller may hold the node's lock.

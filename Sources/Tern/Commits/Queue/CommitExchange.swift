@@ -13,7 +13,6 @@ struct CommitExchange: Sendable {
     // The remaining forms are for a leader that does not support batches. Each flight to such a leader has one entry.
     case commands
     case increments
-    case singleCommit
     /// An inquiry in the form of a plain GET of the receipt. A read is sufficient, because the leader runs the lost
     /// request either before the GET or not at all (rule 14 in QuorumRules.md).
     case inquiry(Receipt)
@@ -31,10 +30,6 @@ struct CommitExchange: Sendable {
     var batch: ForwardedBatch
     let entry: CommitEntry? = departure.batch.entries.first
     switch (dialect, entry?.work, entry?.forwarded, departure.batch.receipt) {
-    case (.singleCommits, .effects?, _, let receipt?):
-      form = .singleCommit
-      batch = ForwardedBatch(departure.batch.entries.map { SingleCommit($0, receipt: receipt).request }, table)
-      batch.wantsToken = true
     case (_, _, let commands?, _) where dialect != .batches:
       form = .commands
       batch = commands
@@ -65,7 +60,7 @@ struct CommitExchange: Sendable {
   ///
   /// - Parameters:
   ///   - result: what the link to the leader has returned
-  ///   - noteRefusal: called with the leader's error if that error shows that the leader needs an older dialect
+  ///   - noteRefusal: called with the leader's error if that error shows that the leader needs plain commands
   func answer(to result: Result<[RESPValue], LeaderLinkFailure>, noteRefusal: (TernError) -> Void) -> Flight.Answer {
     if let refusal: TernError = dialectRefusal(in: result) {
       noteRefusal(refusal)
@@ -82,8 +77,7 @@ struct CommitExchange: Sendable {
     }
   }
 
-  /// Returns the leader's error if the leader has rejected a batch because it needs an older dialect, and otherwise
-  /// nil.
+  /// Returns the leader's error if the leader has rejected a batch because it needs plain commands, and otherwise nil.
   private func dialectRefusal(in result: Result<[RESPValue], LeaderLinkFailure>) -> TernError? {
     guard case .batch = form, case .success(let replies) = result else { return nil }
     guard case .error(let line)? = replies.first else { return nil }
@@ -98,7 +92,6 @@ struct CommitExchange: Sendable {
     case .batch: return try CommitCommand.answer(in: first())
     case .commands: return .replies(outcome.replies, position)
     case .increments: return .verdicts([.ids(try outcome.replies.compactMap { try $0.get().integer }, term: 0)], nil)
-    case .singleCommit: return .verdicts([try SingleCommit.verdict(in: first())], position)
     case .inquiry(let receipt):
       if try first().bytes == nil { try receipt.checkAbsence() }
       return .verdicts(try receipt.verdicts(in: first().bytes?.array) ?? [], position)

@@ -100,8 +100,9 @@ package struct CommitPump {
     let limit: Int64 = max(1, departure.times.deadline - driver.now)
     let exchange = CommitExchange(
       departure, dialect: leader.dialect, isRelayed: relay != nil, withinMilliseconds: limit, table: core.engine.table)
-    // A leader of an older release may still change its replication id when its first follower connects. A position
-    // that it reported before then would be useless, so the request waits until this node is connected.
+    // A primary that takes only plain commands, such as a Redis, may still change its replication id when its first
+    // follower connects. A position that it reported before then would be useless, so the request waits until this node
+    // is connected.
     guard !exchange.asksForPosition || core.leaderLogs else {
       return driver.receive(.notTaken("this node is not connected to its leader"), for: flight)
     }

@@ -133,8 +133,8 @@ extension CommitQueue {
       batch.entries.isEmpty || batch.entries.count == flight.calls.count, "a batch has one entry for each of its calls")
     invariant(batch.entries.isEmpty || flight.receipt == nil, "a batch that may have been applied does not leave again")
     invariant(flight.lossReason == nil || flight.receipt != nil, "an inquiry has a receipt to ask for")
-    if let entry: CommitEntry = batch.entries.first, leader.keepsReceipt(for: entry), !flight.kind.asksForIDs {
-      flight.receipt = receipts.take(isSingle: leader.dialect != .batches, database: flight.kind.database, holds: holds)
+    if !batch.entries.isEmpty, leader.keepsReceipts, !flight.kind.asksForIDs {
+      flight.receipt = receipts.take(database: flight.kind.database, holds: holds)
     }
     let getsReceiptBeforeAnswer: Bool = !leader.isHere && leader.hasQuorum && leader.dialect == .batches
     flight.awaitsReceipt = getsReceiptBeforeAnswer && batch.entries.contains { !$0.footprint.keys.isEmpty }
@@ -162,7 +162,7 @@ extension CommitQueue {
     flight.hasEffects = hasEffects || call.options.runsOnce
     let needsReceipt: Bool = hasEffects && leader.hasQuorum && !call.options.runsOnce
     if needsReceipt {
-      flight.receipt = receipts.take(isSingle: false, database: flight.kind.database, holds: holds)
+      flight.receipt = receipts.take(database: flight.kind.database, holds: holds)
     }
     flights.append(flight)
     reservations.use(for: call)
@@ -303,7 +303,7 @@ extension CommitQueue {
     flights.remove(at: index)
     flight.calls = []
     if let receipt: Receipt = flight.receipt.take() {
-      receipts.giveBack(receipt, afterInquiry: flight.lossReason != nil)
+      receipts.giveBack(receipt)
     }
   }
 

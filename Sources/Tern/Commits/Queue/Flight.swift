@@ -19,7 +19,7 @@ final class Flight: @unchecked Sendable {
     /// The answer was lost for the given reason, so the batch may or may not have been applied.
     case lost(String)
     case failed(TernError)
-    /// Nothing was applied, because the leader rejected the batch format and needs an older `Dialect`.
+    /// Nothing was applied, because the leader rejected the batch format and needs plain commands.
     case misunderstood
   }
 
@@ -77,38 +77,29 @@ struct ReceiptPool {
   /// A function that returns whether a key exists in this instance's copy of a database.
   typealias Lookup = (_ key: Bytes, _ database: Int) -> Bool
 
-  private static let singleSuffix: [UInt8] = Array(":single".utf8)
-
   private let name: String
   /// A hash of the process's name, by which the leader tells the reservations of different processes apart. It is sent
   /// as `CommitBatch.sender`.
   let sender: Int
   private var count: Int = 0
-  private var idle: (batches: [Receipt], singles: [Receipt]) = ([], [])
+  private var idle: [Receipt] = []
 
   init(name: String) {
     self.name = name
     sender = Bytes(name).stableHash
   }
 
-  var idleKeys: [Bytes] { (idle.batches + idle.singles).map(\.key) }
+  var idleKeys: [Bytes] { idle.map(\.key) }
 
   /// Returns the receipt for a new batch: an idle key with its next number, or else a new key.
-  ///
-  /// Pass true for `isSingle` if the receipt is for a `SingleCommit`. Those receipts have separate keys, because the
-  /// older leaders that take single commits can only read a receipt that holds a plain number.
-  mutating func take(isSingle: Bool, database: Int, holds: Lookup) -> Receipt {
-    let last: Receipt? = isSingle ? idle.singles.popLast() : idle.batches.popLast()
+  mutating func take(database: Int, holds: Lookup) -> Receipt {
+    let last: Receipt? = idle.popLast()
     if last == nil { count += 1 }
-    let key: Bytes =
-      last?.key ?? Bytes(Array("\(Receipt.prefix)\(name):\(count)".utf8) + (isSingle ? Self.singleSuffix : []))
+    let key: Bytes = last?.key ?? Bytes("\(Receipt.prefix)\(name):\(count)")
     var receipt = Receipt(key: key, number: (last?.number ?? 0) + 1)
     receipt.replacesEarlier = last?.replacesEarlier == true && holds(key, database)
     return receipt
   }
 
-  mutating func giveBack(_ receipt: Receipt, afterInquiry: Bool) {
-    guard receipt.key.array.last == Self.singleSuffix.last else { return idle.batches.append(receipt) }
-    if !afterInquiry { idle.singles.append(receipt) }
-  }
+  mutating func giveBack(_ receipt: Receipt) { idle.append(receipt) }
 }

@@ -5,24 +5,15 @@ internal import TernNode
 /// and keeps using it until the leader changes.
 package enum Dialect: Sendable {
   case batches
-  /// One entry per request. It is used for a leader of the Tern release before batches, and for a leader whose access
-  /// rules deny `TERN.COMMIT` to this member's user.
-  case singleCommits
-  /// Ordinary Redis commands only. It is used for a leader that does not know `TERN.COMMIT`: a Redis server, a
-  /// tern-server, or a Tern release without transactions.
+  /// Ordinary commands only, one entry per request. It is used for a leader that does not know `TERN.COMMIT`, such as a
+  /// Redis server or a tern-server, and for a leader whose access rules deny that command to this instance's user.
   case plainCommands
 
   /// Infers a leader's dialect from the error with which it rejected a batch. Returns nil if the error has nothing to
   /// do with the dialect.
   init?(refusing error: TernError) {
-    if error.message.hasPrefix("ERR unknown command") {
-      self = .plainCommands
-      return
-    }
-    let expectsOtherArguments: Bool =
-      error.message.hasPrefix("ERR wrong number of arguments") || error.code == .notAnInteger
-    guard expectsOtherArguments || error.serverCode == "NOPERM" else { return nil }
-    self = .singleCommits
+    guard error.message.hasPrefix("ERR unknown command") || error.serverCode == "NOPERM" else { return nil }
+    self = .plainCommands
   }
 }
 
@@ -42,14 +33,16 @@ struct LeaderView {
   /// to apply every write too.
   private(set) var writeLimit: WriteLimit = WriteLimit()
   private(set) var clock: ClockSteps = ClockSteps()
-  /// The steady time, in milliseconds, at which the leader last denied `TERN.COMMIT` for lack of permission. The
+  /// The leader's latest denial of `TERN.COMMIT` for lack of permission, with its steady time in milliseconds. The
   /// permission can be granted at any time, so the queue tries again after `denialMilliseconds`.
-  private var deniedAt: Int64?
+  private var denial: (line: String, at: Int64)?
 
   var isHere: Bool { if case .here = address { true } else { false } }
+  /// The error for a transaction while the dialect is `plainCommands`.
+  var transactionRefusal: TernError { denial.map { TernError(line: $0.line) } ?? .noTransactions }
 
   mutating func observe(_ core: NodeCore, assuming newest: Dialect, now: Int64) {
-    if let deniedAt, now - deniedAt > Self.denialMilliseconds { dialect = newest }
+    if let denial, now - denial.at > Self.denialMilliseconds { dialect = newest }
     clock.observe(core, steadyTime: now)
     hasQuorum = core.offersQuorum
     writeLimit = core.engine.memory.writeLimit
@@ -57,16 +50,17 @@ struct LeaderView {
     address = core.leaderAddress
     link = core.streamLink
     dialect = isHere ? .batches : newest
-    deniedAt = nil
+    denial = nil
   }
 
-  /// Switches to the older dialect that the leader's rejection of a batch implies. Returns true if this is the first
-  /// time that the leader has denied a batch for lack of permission, so that the caller logs only one warning.
+  /// Switches to the dialect that the leader's rejection of a batch implies. Returns true if this is the first time
+  /// that the leader has denied a batch for lack of permission, so that the caller logs only one warning.
   mutating func note(_ refusal: TernError, now: Int64) -> Bool {
-    guard !isHere, let earlier = Dialect(refusing: refusal) else { return false }
-    dialect = earlier
-    let previousDenial: Int64? = exchange(&deniedAt, with: refusal.serverCode == "NOPERM" ? now : nil)
-    return previousDenial == nil && deniedAt != nil
+    guard !isHere, let fallback = Dialect(refusing: refusal) else { return false }
+    dialect = fallback
+    let wasDenied: Bool = denial != nil
+    denial = refusal.serverCode == "NOPERM" ? (line: refusal.message, at: now) : nil
+    return !wasDenied && denial != nil
   }
 
   /// Returns whether a call should keep retrying until its deadline in the hope of a new leader. That is the case if
@@ -81,14 +75,13 @@ struct LeaderView {
     switch entry.work {
     case .commands: isHere || entry.forwarded != nil
     case .ids: true
-    case .effects where dialect == .singleCommits: entry.isSingleCommit && !entry.ids.contains(where: \.needsCheck)
     case .effects: dialect == .batches
     case .reservation: isHere
     }
   }
 
-  /// Returns whether the entry's batch gets a receipt, the key from which its outcome can be read if the answer is
-  /// lost. A leader without a quorum keeps no receipts for its own writes, because no other node could report the
-  /// outcome after this node has failed.
-  func keepsReceipt(for entry: CommitEntry) -> Bool { isHere ? hasQuorum : dialect == .batches || entry.isSingleCommit }
+  /// Whether a batch gets a receipt, the key from which its outcome can be read if the answer is lost. A leader without
+  /// a quorum keeps no receipts for its own writes, because no other node could report the outcome after this node has
+  /// failed.
+  var keepsReceipts: Bool { isHere ? hasQuorum : dialect == .batches }
 }

@@ -8,7 +8,7 @@ internal import TernNode
 /// TERN.COMMIT BATCH piece…     ◀─ the verdicts and the leader's position, packed
 /// ```
 ///
-/// The pieces, when concatenated, are a packed `CommitBatch`. Earlier releases send a `SingleCommit` instead.
+/// The pieces, when concatenated, are a packed `CommitBatch`.
 ///
 /// The handler passes the batch to the `Referee`, the part of the leader that checks and applies entries. A *verdict*
 /// is the referee's decision about one entry, and a *receipt* is the key in which it stores the verdicts of a batch.
@@ -45,13 +45,13 @@ package enum CommitCommand {
           throw CommandError("NOPERM \(name) needs the right to all keys")
         }
         try checkSender(call.session.user, of: name, in: call.engine)
+        guard call.is(1, "BATCH") else { throw CommandError.syntax }
         return try CommandError.converting {
           guard let host, let core: NodeCore = call.engine.delegate as? NodeCore else { throw Node.notRunning }
           guard !Referee.of(core).isJudging, call.engine.keepsHostChanges else {
             throw CommandError("ERR \(name) cannot be nested")
           }
           let db = try Writer(call.engine, call.session.databaseIndex, coder: host.coder)
-          guard call.is(1, "BATCH") else { return try SingleCommit(call).reply(to: call, in: db, of: core) }
           return try reply(to: call, in: db, of: core)
         }
       })
@@ -92,7 +92,7 @@ package enum CommitCommand {
     return .bulkString(writer.bytes)
   }
 
-  static func judge(_ batch: CommitBatch, for call: Call, in db: borrowing Writer, of core: NodeCore) throws
+  private static func judge(_ batch: CommitBatch, for call: Call, in db: borrowing Writer, of core: NodeCore) throws
     -> [Verdict]
   {
     if let key: Bytes = batch.receipt?.key, !key.array.starts(with: Receipt.prefix.utf8) {

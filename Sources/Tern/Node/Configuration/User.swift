@@ -20,8 +20,8 @@ extension Node {
   /// - For records: the rights for transactions, and `INCRBY`.
   /// - For procedures, custom commands and services: their commands, such as `JOBS.ADD` (`COMMAND LIST` has all).
   ///   Workers also need the commands of locks, and a call with an id also needs `TERN.ONCE`.
-  /// - Without `TERN.COMMIT`, or under a leader of an older release: also `MULTI`, `EXEC`, `GET` and `TERN.PUT`.
-  ///   Without a quorum, that case also needs `INFO`.
+  /// - Without `TERN.COMMIT`: also `MULTI`, `EXEC`, `GET` and `TERN.PUT`. Without a quorum, that case also needs
+  ///   `INFO`.
   /// - For messages: `PUBLISH` and the channels.
   /// - For the statistics of calls, which members request from each other: `+records|calls +records|resetcalls`.
   ///

@@ -228,7 +228,7 @@ extension Reply {
 }
 
 extension RedisClusterKeyspace {
-  /// The first call for a collection checks its layout, and moves records that an earlier release has stored.
+  /// The first call for a collection checks its layout, and moves records that format 3 of release 0.1.0 has stored.
   func records(_ schema: any PlacedSchema) async throws -> ClusterRecords {
     let placement: RecordPlacement = RecordPlacement(schema, isRedisCluster: isRedisCluster)
     let id: ObjectIdentifier = ObjectIdentifier(schema)

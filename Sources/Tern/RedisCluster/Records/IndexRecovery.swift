@@ -5,8 +5,8 @@ internal import TernSharding
 /// Compares the indexes that lack their seal with the keys of their buckets, lists the missing records, and seals the
 /// indexes.
 ///
-/// An index lacks its seal if it is new, was evicted or deleted, or comes from an earlier release. Only a search of all
-/// keys can tell such an index from that of an empty bucket. One search serves all buckets of a collection.
+/// An index lacks its seal if it is new, was evicted or deleted, or comes from a release before 0.5.0. Only a search of
+/// all keys can tell such an index from that of an empty bucket. One search serves all buckets of a collection.
 struct IndexRecovery {
   /// The number of the recovery's lock among the cluster's `SlotLocks`. It is negative, as slots are numbered from 0.
   private static let lockNumber: Int = -2

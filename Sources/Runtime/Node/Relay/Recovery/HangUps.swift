@@ -10,14 +10,12 @@ internal import TernEngine
 /// The node's lock guards this state.
 final class HangUps: NodePart {
   private unowned let follower: RelayFollower<NodeCore>
-  private let lostReplies: LostReplies
   private let holding: Holding
   /// For each client ID, the link and the number of the run for which TERN-HANGUP was sent.
   private var asked: [Int64: (link: Int, run: Int64)] = [:]
 
-  init(_ follower: RelayFollower<NodeCore>, lostReplies: LostReplies, holding: Holding) {
+  init(_ follower: RelayFollower<NodeCore>, holding: Holding) {
     self.follower = follower
-    self.lostReplies = lostReplies
     self.holding = holding
     super.init(follower.engine, follower.effects)
   }
@@ -27,7 +25,6 @@ final class HangUps: NodePart {
   func note(_ session: Session) {
     guard case .host(Relay.endlessWait)? = session.blocked, !session.gates.contains(.closing) else { return }
     guard let link: RelayLink = follower.links.first(where: { $0.runs[session.id] != nil }),
-      lostReplies.isCapable(link),
       let run: Int64 = link.runs[session.id]?.number
     else { return close(session) }
     let previous: (link: Int, run: Int64)? = asked.updateValue((link.id, run), forKey: session.id)

@@ -20,7 +20,6 @@ internal import TernQuorum
 /// - This member needs a full sync, or has to undo writes that the new leader lacks.
 /// - The command was applied, and its reply is longer than 4 KB, or 64 KB for a blocking command.
 /// - The transaction has a command with a cursor, or a command that administers the server.
-/// - This member or the crashed leader runs an earlier release.
 ///
 /// The node's lock guards this state.
 final class LostReplies: NodePart {
@@ -37,8 +36,6 @@ final class LostReplies: NodePart {
   private static let deposedPrefix: [UInt8] = Array("-UNCERTAIN this node is no longer the leader".utf8)
 
   private unowned let follower: RelayFollower<NodeCore>
-  /// The IDs of the links whose leaders write receipts and support TERN-HANGUP.
-  private var capableLinks: [Int] = []
   /// The commands whose outcome is still being determined, by client ID.
   private var unknownOutcomes: [Int64: UnknownOutcome] = [:]
   private var lastNumber: Int = 0
@@ -56,12 +53,6 @@ final class LostReplies: NodePart {
 
   var isEmpty: Bool { unknownOutcomes.isEmpty }
   private var timeout: Int64 { follower.member.quorum?.timeout(at: steadyTime) ?? 0 }
-
-  func noteCapable(_ link: RelayLink) {
-    capableLinks = follower.links.filter { $0 === link || isCapable($0) }.map(\.id)
-  }
-
-  func isCapable(_ link: RelayLink) -> Bool { capableLinks.contains(link.id) }
 
   // MARK: evidence
 
@@ -97,10 +88,10 @@ final class LostReplies: NodePart {
   ///
   /// - Returns: False if the outcome cannot be determined, because the run has no receipt to look for.
   func adopt(_ client: Int64, from link: RelayLink) -> Bool {
-    guard isCapable(link), let run: RelayLink.Run = link.runs[client], run.receipt != nil else { return false }
+    guard let run: RelayLink.Run = link.runs[client], run.receipt != nil else { return false }
     // A receipt does not contain the script's text. Keep the script here, because the client will call it by its hash
     // from now on.
-    if run.session.deferral?.hasScripts == true { follower.keepScripts(of: run.session, isNews: true) }
+    if run.session.deferral?.hasScripts == true { follower.keepScripts(of: run.session) }
     link.runs[client] = nil
     lastNumber += 1
     unknownOutcomes[client] = UnknownOutcome(run: run, number: lastNumber, deadline: steadyTime + timeout)

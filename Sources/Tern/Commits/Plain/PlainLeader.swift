@@ -1,6 +1,6 @@
 internal import TernEngine
 
-/// Changes single keys with conditional commands, on a leader that does not support transactions
+/// Changes single keys with conditional commands, on a leader that lacks or denies transactions
 /// (`Dialect.plainCommands`). Such a leader does not store the outcome of a write, so the outcome is unknown if a reply
 /// is lost.
 struct PlainLeader {

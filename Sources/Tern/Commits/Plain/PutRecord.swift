@@ -2,8 +2,8 @@ internal import TernEngine
 internal import TernIndex
 
 /// A command that writes a record on the leader, unless the record violates one of the leader's unique indexes. It
-/// identifies the collection by name, since the sender may run another version of the program. Only earlier releases
-/// and `PlainLeader` send it.
+/// identifies the collection by name, since the sender may run another version of the program. Only `PlainLeader` sends
+/// it.
 struct PutRecord: CustomCommand {
   static let name: String = "TERN.PUT"
   static let summary: String = "Writes a record of a collection, unless that violates a unique index."
