@@ -5,47 +5,47 @@ import Tern
 /// benchmarks in Micro measure that).
 enum NodeOperations {
   static let all = [
-    operation("get, bytes") { node, range in
+    operation("get, bytes") { data, range in
       var sum = 0
-      for i in range { sum &+= try node.get(Sample.keys[Sample.place(i)], as: [UInt8].self)?.count ?? 0 }
+      for i in range { sum &+= try data.get(Sample.keys[Sample.place(i)], as: [UInt8].self)?.count ?? 0 }
       try check(sum)
     },
-    operation("get, bytes in place") { node, range in
+    operation("get, bytes in place") { data, range in
       var sum = 0
-      for i in range { sum &+= try node.withBytes(at: Sample.keys[Sample.place(i)]) { $0.count } ?? 0 }
+      for i in range { sum &+= try data.withBytes(at: Sample.keys[Sample.place(i)]) { $0.count } ?? 0 }
       try check(sum)
     },
-    operation("set, bytes") { node, range in for i in range { try node.set(Sample.keys[Sample.place(i)], Sample.value) }
+    operation("set, bytes") { data, range in for i in range { try data.set(Sample.keys[Sample.place(i)], Sample.value) }
     },
-    operation("get, String") { node, range in
+    operation("get, String") { data, range in
       var sum = 0
-      for i in range { sum &+= try node.get(Sample.texts[Sample.place(i)], as: String.self)?.utf8.count ?? 0 }
+      for i in range { sum &+= try data.get(Sample.texts[Sample.place(i)], as: String.self)?.utf8.count ?? 0 }
       try check(sum)
     },
-    operation("set, String") { node, range in for i in range { try node.set(Sample.texts[Sample.place(i)], "a value") }
+    operation("set, String") { data, range in for i in range { try data.set(Sample.texts[Sample.place(i)], "a value") }
     },
-    operation("get, Int") { node, range in
+    operation("get, Int") { data, range in
       var sum = 0
-      for _ in range { sum &+= try node.get("number", as: Int.self) ?? 0 }
+      for _ in range { sum &+= try data.get("number", as: Int.self) ?? 0 }
       try check(sum)
     },
-    operation("increment, bytes") { node, range in for i in range { try node.increment(counters[i & 1023]) } },
-    operation("increment, String") { node, range in for _ in range { try node.increment("number") } },
-    operation("hset of a field") { node, range in
-      for i in range { try node.hset("hash", field: Sample.keys[i & 1023], value: Sample.value) }
+    operation("increment, bytes") { data, range in for i in range { try data.increment(counters[i & 1023]) } },
+    operation("increment, String") { data, range in for _ in range { try data.increment("number") } },
+    operation("hset of a field") { data, range in
+      for i in range { try data.hset("hash", field: Sample.keys[i & 1023], value: Sample.value) }
     },
-    operation("zadd") { node, range in
-      for i in range { try node.zadd("scores", score: Double(Sample.place(i)), member: Sample.keys[Sample.place(i)]) }
+    operation("zadd") { data, range in
+      for i in range { try data.zadd("scores", score: Double(Sample.place(i)), member: Sample.keys[Sample.place(i)]) }
     },
   ]
 
   static let slow = [
-    operation("strlen, by its spec") { node, range in
-      for i in range { _ = try node.strlen(Sample.keys[Sample.place(i)]) }
+    operation("strlen, by its spec") { data, range in
+      for i in range { _ = try data.strlen(Sample.keys[Sample.place(i)]) }
     },
-    operation("read of three") { node, range in
+    operation("read of three") { data, range in
       for i in range {
-        let sum = try node.read { db in
+        let sum = try data.read { db in
           let a = try db.get(Sample.keys[Sample.place(i)], as: [UInt8].self)
           let b = try db.get(Sample.keys[Sample.place(i + 1)], as: [UInt8].self)
           let c = try db.get("number", as: Int.self)
@@ -54,25 +54,24 @@ enum NodeOperations {
         try check(sum)
       }
     },
-    operation("transaction of three") { node, range in
+    operation("transaction of three") { data, range in
       for i in range {
-        try node.write { db in
+        try data.write { db in
           try db.set(Sample.keys[Sample.place(i)], Sample.value)
           try db.set(Sample.keys[Sample.place(i + 1)], Sample.value)
           try db.increment("number")
         }
       }
     },
-    operation("transaction that is undone") { node, range in
+    operation("transaction that is undone") { data, range in
       for i in range {
-        try? node.write { db in
+        try? data.write { db in
           try db.set(Sample.keys[Sample.place(i)], Sample.value)
           try db.increment("number")
           throw Failure()
         }
       }
     },
-    operation("snapshot") { node, range in for _ in range { _ = try node.snapshot() } },
   ]
 
   private static let counters = (0..<1024).map { Array("counter:\($0)".utf8) }
@@ -82,21 +81,24 @@ enum NodeOperations {
   /// The sum is used, so that no read is left out.
   private static func check(_ sum: Int) throws { if sum == 0 { throw Failure() } }
 
-  private static func operation(_ name: String, _ body: @escaping @Sendable (Node, Range<Int>) throws -> Void)
+  private static func operation(
+    _ name: String, _ body: @escaping @Sendable (StandaloneKeyspace, Range<Int>) throws -> Void
+  )
     -> Operation
   {
     Operation(name) { _ in
       let node = try Node()
       try node.start()
+      let data = try node.standalone()
       for i in 0..<Sample.count {
         if name.hasSuffix("String") {
-          try node.set(Sample.texts[i], "a value")
+          try data.set(Sample.texts[i], "a value")
         } else {
-          try node.set(Sample.keys[i], Sample.value)
+          try data.set(Sample.keys[i], Sample.value)
         }
       }
-      try node.set("number", 1)
-      return { _, range in try body(node, range) }
+      try data.set("number", 1)
+      return { _, range in try body(data, range) }
     }
   }
 }

@@ -34,4 +34,10 @@ struct Comparison {
 
 extension Range<Int> {
   func sum(_ body: (Int) throws -> Int) rethrows -> Int { try reduce(0) { try $0 + body($1) } }
+
+  func awaitedSum(_ body: (Int) async throws -> Int) async rethrows -> Int {
+    var sum: Int = 0
+    for step in self { sum += try await body(step) }
+    return sum
+  }
 }

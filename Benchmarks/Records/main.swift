@@ -9,32 +9,34 @@ import Tern
 /// A node with the workload's tickets.
 struct TernStore {
   let node: Node
-  let tickets: RecordCollection<Ticket>
+  let tickets: TernRecords<Ticket>
 
   init(_ workload: Workload) throws {
     node = try Node()
-    tickets = node.collection(Ticket.self)
+    tickets = node.keyspace.records(Ticket.self)
     try node.start()
     try Self.fill(node, workload)
   }
 
   static func fill(_ node: Node, _ workload: Workload) throws {
+    let data: StandaloneKeyspace = try node.standalone()
     for start in stride(from: 1, through: workload.count, by: 1000) {
-      try node.write { db in
+      try data.write { db in
         for id in start..<min(start + 1000, workload.count + 1) { try db.insert(workload.ticket(id)) }
       }
     }
   }
 
   static func memory(of node: Node) throws -> Double {
-    let line: Substring? = try node.command("INFO", "memory").string?.split(whereSeparator: \.isNewline).first {
-      $0.hasPrefix("used_memory:")
-    }
+    let line: Substring? = try node.standalone().command("INFO", "memory").string?.split(whereSeparator: \.isNewline)
+      .first {
+        $0.hasPrefix("used_memory:")
+      }
     return line.flatMap { Double($0.dropFirst(12)) } ?? .nan
   }
 
-  func page(_ owner: String) throws -> Int {
-    try tickets.where(\.owner == owner).order(by: \.opened, .descending).page(20).count
+  func page(_ owner: String) async throws -> Int {
+    try await tickets.where(\.owner == owner).order(by: \.opened, .descending).page(20).count
   }
 }
 
@@ -46,7 +48,7 @@ func measureMemory(_ workload: Workload, indexed: TernStore) async throws {
   let (plain, entries, start): (Double, Double, ContinuousClock.Instant) = (
     try TernStore.memory(of: node), Double(3 * workload.count), .now
   )
-  _ = try await node.collection(Ticket.self).count(.local)
+  _ = try await node.keyspace.records(Ticket.self).count()
   print(
     String(
       format: "An index entry takes %.1f bytes after the inserts, and %.1f after a build, which takes %.1f s.\n",
@@ -84,11 +86,12 @@ func run(_ workload: Workload) async throws {
 
   print("| | Tern | GRDB, Codable | GRDB, tuned by hand |\n|---|---|---|---|")
   try await comparison.row(
-    "get by id", steps: 5000, { try $0.sum { try tern.tickets.get(workload.id($0))?.tags.count ?? 0 } },
+    "get by id", steps: 5000,
+    { try await $0.awaitedSum { try await tern.tickets.get(workload.id($0))?.tags.count ?? 0 } },
     { try $0.sum { try sqlite.get(workload.id($0))?.tags.count ?? 0 } },
     { try $0.sum { try sqlite.getTuned(workload.id($0))?.tags.count ?? 0 } })
   try await comparison.row(
-    "a page of 20 by index", steps: 500, { try $0.sum { try tern.page(workload.owner($0)) } },
+    "a page of 20 by index", steps: 500, { try await $0.awaitedSum { try await tern.page(workload.owner($0)) } },
     { try $0.sum { try sqlite.page(workload.owner($0)).count } },
     { try $0.sum { try sqlite.pageTuned(workload.owner($0)).count } })
   let (own, theirs): (NewTickets, NewTickets) = (NewTickets(workload, 36_000), NewTickets(workload, 72_000))
@@ -99,7 +102,7 @@ func run(_ workload: Workload) async throws {
     theirs.side { for ticket in $0 { try sqlite.queue.inDatabase { try SQLiteStore.insertTuned(ticket, $0) } } })
   try await comparison.row(
     "an insert, 2000 in a transaction", steps: 2000,
-    own.side { all in try tern.node.write { for ticket in all { try $0.insert(ticket) } } },
+    own.side { all in try await tern.node.keyspace.transaction { for ticket in all { try $0.insert(ticket) } } },
     theirs.side { all in try write { for ticket in all { try ticket.insert($0) } } },
     theirs.side { all in try write { for ticket in all { try SQLiteStore.insertTuned(ticket, $0) } } })
 
@@ -114,12 +117,13 @@ func run(_ workload: Workload) async throws {
   let (small, watched): (TernStore, TernStore) = (try TernStore(tenth), try TernStore(tenth))
   defer { for store in [small, watched] { store.node.stop() } }
   try await comparison.row(
-    "a page: a tenth of the records, all", steps: 500, { try $0.sum { try small.page(tenth.owner($0)) } },
-    { try $0.sum { try tern.page(workload.owner($0)) } })
+    "a page: a tenth of the records, all", steps: 500,
+    { try await $0.awaitedSum { try await small.page(tenth.owner($0)) } },
+    { try await $0.awaitedSum { try await tern.page(workload.owner($0)) } })
   try await comparison.row(
     "a count: a tenth of the records, all", steps: 5000,
-    { try $0.sum { _ in try small.tickets.where(\.state == .open).count().signum() } },
-    { try $0.sum { _ in try tern.tickets.where(\.state == .open).count().signum() } })
+    { try await $0.awaitedSum { _ in try await small.tickets.where(\.state == .open).count().signum() } },
+    { try await $0.awaitedSum { _ in try await tern.tickets.where(\.state == .open).count().signum() } })
 
   // Between the owners that exist, so that a write has to search the watches.
   let observers: [Task<Void, any Error>] = (0..<1000).map { number in
@@ -137,13 +141,15 @@ func run(_ workload: Workload) async throws {
   try bare.start()
   defer { for node in [bare, declared.node] { node.stop() } }
   let keys: [String] = (0..<1024).map { "session:\($0)" }
-  func sets(_ node: Node) -> Comparison.Side {
+  func sets(_ data: StandaloneKeyspace) -> Comparison.Side {
     { steps in
-      for step in steps { try node.set(keys[step & 1023], "a value") }
+      for step in steps { try data.set(keys[step & 1023], "a value") }
       return 0
     }
   }
-  try await comparison.row("`set` of another key: no collection, one", steps: 500_000, sets(bare), sets(declared.node))
+  try await comparison.row(
+    "`set` of another key: no collection, one", steps: 500_000, sets(bare.standalone()),
+    sets(declared.node.standalone()))
 }
 
 try await run(Workload(count: max(10_000, CommandLine.arguments.dropFirst().first.flatMap { Int($0) } ?? 1_000_000)))

@@ -7,7 +7,7 @@
   a peer              SET and WAITAOF 1 1 0 in one write, with `appendfsync always`; needs Redis 7.2 or Valkey
   … with WAIT         SET and WAIT 1 0 on the first peer. This is weaker: the replica need not have synced the write
   etcd                Put by gRPC, on its leader
-  Swift on the leader, Swift on a follower      tasks instead of connections, which call `node.leader.set`
+  Swift on the leader, Swift on a follower      tasks instead of connections, which call `store.set`
   insert on the leader, insert on a follower    tasks that call `insert { id in … }` of a collection with one index
 
 Values have 64 bytes. The client is load.c, except for Swift. Prints medians as a table (Markdown); ratios are taken within a round.

@@ -272,7 +272,7 @@ In this table, *redis* stands for the first peer.
     "Durable writes": lambda parts: f"""
 Three nodes with `appendfsync always` share the cores and the disk with the client. The peers get `SET` and `WAITAOF 1 1 0`; `WAIT 1 0`
 does not promise that the replica has synced. On a single connection their `WAITAOF` takes up to a second, so that ratio is to `WAIT`. The rows of Swift
-call `node.leader.set`, those of inserts `insert {{ id in … }}` with one index, and all others have the same client.
+call `store.set`, those of inserts `insert {{ id in … }}` with one index, and all others have the same client.
 
 {whole(parts["Durable writes"])}
 """,

@@ -22,9 +22,9 @@ public struct TernError: Error, Hashable, Sendable, CustomStringConvertible {
     public static let wrongType = Code(rawValue: "wrongType")
     /// The value is not an integer, or is out of range; also if an increment would overflow.
     public static let notAnInteger = Code(rawValue: "notAnInteger")
-    /// The value cannot be read as the type that was asked for (``Reader/get(_:as:)``).
+    /// The value cannot be read as the type that was asked for.
     public static let notConvertible = Code(rawValue: "notConvertible")
-    /// This node is a replica; writes go to its primary, which the message names (``Node/leader`` sends commands
+    /// This node is a replica; writes go to its primary, which the message names (``Node/keyspace`` sends commands
     /// there).
     public static let readOnly = Code(rawValue: "readOnly")
     /// The node is still loading its data, or building its indexes.
@@ -62,7 +62,7 @@ public struct TernError: Error, Hashable, Sendable, CustomStringConvertible {
     /// A transaction gave up, because other writers changed the data that it had read during each attempt. Nothing was
     /// applied.
     public static let conflict = Code(rawValue: "conflict")
-    /// The log no longer holds the position of the change feed: start from a ``Node/snapshot()``.
+    /// The log no longer holds the position of the change feed: start from a snapshot.
     public static let tooOld = Code(rawValue: "tooOld")
     /// A value could not be encoded (``ValueCoder``).
     ///
@@ -70,7 +70,7 @@ public struct TernError: Error, Hashable, Sendable, CustomStringConvertible {
     /// all queries throw. That happens if `init(from:)` rejects a value, or with `let id = UUID()`, which `Codable`
     /// does not decode.
     public static let notEncodable = Code(rawValue: "notEncodable")
-    /// A custom command (``Node/register(_:)``) or a command of a ``NodeModule`` is unknown to the leader, or to this
+    /// A custom command or a command of a ``NodeModule`` is unknown to the leader, or to this
     /// node. Nothing was applied.
     public static let unknownCommand = Code(rawValue: "unknownCommand")
     /// The data have moved to another server or cluster, which the message names (``Node/Mirror``). Nothing was

@@ -13,4 +13,3 @@ extension ByteBuffer: KeyspaceValue {
 }
 
 extension ByteBuffer: ReplyConvertible {}
-extension ByteBuffer: _FormerlyEncodedValue {}

@@ -5,7 +5,7 @@ public import Tern
 /// Lets a client see its own writes, whichever instance a load balancer sends it to.
 ///
 /// ```swift
-/// router.add(middleware: ReadYourWritesMiddleware(node))
+/// router.add(middleware: ReadYourWritesMiddleware(node.keyspace))
 /// ```
 ///
 /// The response to a request that has written data carries a `ConsistencyToken` in a cookie, and in the header
@@ -18,7 +18,7 @@ public struct ReadYourWritesMiddleware<Context: RequestContext>: RouterMiddlewar
   /// instead.
   private static var patience: Duration { .seconds(1) }
 
-  private let store: any KeyspaceTransacting
+  private let store: TernKeyspace
   private let cookie: String
   private let header: HTTPField.Name?
   private let lifetime: Duration
@@ -27,13 +27,13 @@ public struct ReadYourWritesMiddleware<Context: RequestContext>: RouterMiddlewar
   /// Creates a middleware that waits for a client's earlier writes to arrive in `store`.
   ///
   /// - Parameters:
-  ///   - store: this instance's node.
+  ///   - store: this instance's keyspace.
   ///   - cookie: the name of the cookie and of the header.
   ///   - lifetime: how long a client keeps the cookie. This should exceed the replication lag of every instance that
   ///     receives requests.
   ///   - isSecure: whether browsers send the cookie over HTTPS only. Pass false for tests without HTTPS.
   public init(
-    _ store: any KeyspaceTransacting, cookie: String = "tern-token", lifetime: Duration = .seconds(60),
+    _ store: TernKeyspace, cookie: String = "tern-token", lifetime: Duration = .seconds(60),
     isSecure: Bool = true
   ) {
     self.store = store
@@ -69,10 +69,13 @@ public struct ReadYourWritesMiddleware<Context: RequestContext>: RouterMiddlewar
   }
 
   private func catchUp(with token: ConsistencyToken) async throws {
+    // On a Redis Cluster, every read asks a server.
+    guard let instance: any Instance = store.instance else { return }
+    let target: ReadTarget = ReadTarget(database: 0)
     do {
-      try await store.read(.after(token), within: Self.patience) { _ in }
+      try await instance.read(.after(token), within: Self.patience, target: target) { _ in }
     } catch let error as TernError where error.code == .stale {
-      try await store.read(.leader) { _ in }
+      try await instance.read(.leader, within: store.options.timeLimit, target: target) { _ in }
     } catch let error as TernError where error.code == .moved {
       // After a mirror's switch, every read asks the Redis Cluster.
     }

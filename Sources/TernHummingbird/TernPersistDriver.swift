@@ -12,23 +12,15 @@ public import Tern
 /// Every value is read from the leader, and written with the cluster's configured durability. You need not call
 /// `shutdown` on the driver.
 public struct TernPersistDriver: PersistDriver {
-  private let leader: any KeyspaceLeading
+  private let store: TernKeyspace
 
   /// Creates a driver that stores its values in a program's keyspace.
-  public init(_ store: TernKeyspace) { leader = store.leader }
-
-  /// Creates a driver that stores its values through a node, or in the `SimulatedCluster` of the product `TernTesting`.
-  public init(_ store: any KeyspaceTransacting) { leader = Self.leader(of: store) }
-
-  /// Creates a driver that stores its values through a `RedisClusterKeyspace` or a `node.leader`.
-  public init(_ store: any KeyspaceLeading) { leader = store }
+  public init(_ store: TernKeyspace) { self.store = store.with(consistency: .leader) }
 
   private static func name(_ key: String) -> Bytes { Bytes("{tern:persist}:value:" + key) }
 
-  private static func leader<Store: KeyspaceTransacting>(of store: Store) -> any KeyspaceLeading { store.leader() }
-
   private func decoded<Object: Codable>(_ bytes: Bytes, as type: Object.Type) throws -> Object {
-    do { return try leader.coder.value(type, in: bytes, at: "") } catch { throw PersistError.invalidConversion }
+    do { return try store.coder.value(type, in: bytes, at: "") } catch { throw PersistError.invalidConversion }
   }
 
   private static func milliseconds(_ duration: Duration) -> Int {
@@ -40,12 +32,12 @@ public struct TernPersistDriver: PersistDriver {
   /// - Throws: `PersistError.duplicate` if the key exists; a `TernError` if the request fails, such as `unavailable`
   ///   while there is no leader.
   public func create<Object: Codable & Sendable>(key: String, value: Object, expires: Duration?) async throws {
-    let bytes = try leader.coder.bytes(of: value)
+    let bytes = try store.coder.bytes(of: value)
     let reply =
       if let expires {
-        try await leader.run(.command("SET", Self.name(key), bytes, "NX", "PX", Self.milliseconds(expires)))
+        try await store.run(.command("SET", Self.name(key), bytes, "NX", "PX", Self.milliseconds(expires)))
       } else {
-        try await leader.run(.command("SET", Self.name(key), bytes, "NX"))
+        try await store.run(.command("SET", Self.name(key), bytes, "NX"))
       }
     if reply.isNull { throw PersistError.duplicate }
   }
@@ -53,11 +45,11 @@ public struct TernPersistDriver: PersistDriver {
   /// Stores a value under a key, replacing any existing value. If `expires` is `nil`, an existing key keeps its expiry
   /// time.
   public func set<Object: Codable & Sendable>(key: String, value: Object, expires: Duration?) async throws {
-    let bytes = try leader.coder.bytes(of: value)
+    let bytes = try store.coder.bytes(of: value)
     if let expires {
-      try await leader.run(.command("SET", Self.name(key), bytes, "PX", Self.milliseconds(expires)))
+      try await store.run(.command("SET", Self.name(key), bytes, "PX", Self.milliseconds(expires)))
     } else {
-      try await leader.run(.command("SET", Self.name(key), bytes, "KEEPTTL"))
+      try await store.run(.command("SET", Self.name(key), bytes, "KEEPTTL"))
     }
   }
 
@@ -66,7 +58,7 @@ public struct TernPersistDriver: PersistDriver {
   /// - Throws: `PersistError.invalidConversion` if the value cannot be decoded as `type`; a `TernError` if the request
   ///   fails, such as `unavailable` while there is no leader.
   public func get<Object: Codable & Sendable>(key: String, as type: Object.Type) async throws -> Object? {
-    guard let bytes = try await leader.run(.command("GET", Self.name(key))).bytes else { return nil }
+    guard let bytes = try await store.run(.command("GET", Self.name(key))).bytes else { return nil }
     return try decoded(bytes, as: type)
   }
 
@@ -78,13 +70,12 @@ public struct TernPersistDriver: PersistDriver {
   public func getWithTTL<Object: Codable & Sendable>(
     key: String, as type: Object.Type
   ) async throws -> (object: Object, ttl: Duration?)? {
-    let replies: [Reply] = try await leader.readTogether(
-      .command("GET", Self.name(key)), .command("PTTL", Self.name(key)))
-    guard let bytes = replies.first?.bytes else { return nil }
-    let milliseconds = replies.last?.integer ?? -1
+    let (value, milliseconds): (Reply, Int) = try await store.pipeline(
+      .command("GET", Self.name(key)), .pttl(Self.name(key)))
+    guard let bytes: Bytes = value.bytes else { return nil }
     return (try decoded(bytes, as: type), milliseconds < 0 ? nil : .milliseconds(milliseconds))
   }
 
   /// Removes a key, if it exists.
-  public func remove(key: String) async throws { try await leader.run(.command("DEL", Self.name(key))) }
+  public func remove(key: String) async throws { try await store.run(.command("DEL", Self.name(key))) }
 }

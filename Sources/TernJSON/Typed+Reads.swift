@@ -85,53 +85,6 @@ extension KeyspaceReading where Self: ~Copyable {
   }
 }
 
-extension KeyspaceLeading {
-  /// Finds a JSON value in the arrays at a path. This is the command `JSON.ARRINDEX`.
-  public func jsonArrindex(
-    _ key: some KeyspaceBytes, path: some KeyspaceBytes, jsonScalar: some KeyspaceBytes, start: Int = 0, end: Int? = nil
-  ) async throws -> [Int?] {
-    try await run(.jsonArrindex(key, path: path, jsonScalar: jsonScalar, start: start, end: end))
-  }
-  /// Returns the lengths of the arrays at a path. This is the command `JSON.ARRLEN`.
-  public func jsonArrlen(_ key: some KeyspaceBytes, path: some KeyspaceBytes = ".") async throws -> [Int?] {
-    try await run(.jsonArrlen(key, path: path))
-  }
-  /// With MEMORY, estimates the bytes of the JSON values at a path. This is the command `JSON.DEBUG`.
-  public func jsonDebug(subcommandArguments: [some KeyspaceBytes]) async throws -> Reply {
-    try await run(.jsonDebug(subcommandArguments: subcommandArguments))
-  }
-  /// Returns the values at paths as JSON text. This is the command `JSON.GET`.
-  public func jsonGet(
-    _ key: some KeyspaceBytes, indent: Bytes? = nil, newline: Bytes? = nil, space: Bytes? = nil, paths: [Bytes] = []
-  ) async throws -> Bytes? {
-    try await run(.jsonGet(key, indent: indent, newline: newline, space: space, paths: paths))
-  }
-  /// Returns the values at a path in several keys as JSON text. This is the command `JSON.MGET`.
-  public func jsonMget(keys: [some KeyspaceBytes], path: some KeyspaceBytes) async throws -> [Bytes?] {
-    try await run(.jsonMget(keys: keys, path: path))
-  }
-  /// Returns the names in the objects at a path. This is the command `JSON.OBJKEYS`.
-  public func jsonObjkeys(_ key: some KeyspaceBytes, path: Bytes? = nil) async throws -> [[String]?] {
-    try await run(.jsonObjkeys(key, path: path))
-  }
-  /// Counts the members of the objects at a path. This is the command `JSON.OBJLEN`.
-  public func jsonObjlen(_ key: some KeyspaceBytes, path: some KeyspaceBytes = ".") async throws -> [Int?] {
-    try await run(.jsonObjlen(key, path: path))
-  }
-  /// Returns the JSON values at a path as nested replies. This is the command `JSON.RESP`.
-  public func jsonResp(_ key: some KeyspaceBytes, path: some KeyspaceBytes = ".") async throws -> Reply {
-    try await run(.jsonResp(key, path: path))
-  }
-  /// Returns the lengths in bytes of the strings at a path. This is the command `JSON.STRLEN`.
-  public func jsonStrlen(_ key: some KeyspaceBytes, path: some KeyspaceBytes = ".") async throws -> [Int?] {
-    try await run(.jsonStrlen(key, path: path))
-  }
-  /// Returns the types of the JSON values at a path. This is the command `JSON.TYPE`.
-  public func jsonType(_ key: some KeyspaceBytes, path: some KeyspaceBytes = ".") async throws -> [String] {
-    try await run(.jsonType(key, path: path))
-  }
-}
-
 extension KeyspaceCommand {
   /// Finds a JSON value in the arrays at a path. This is the command `JSON.ARRINDEX`.
   public static func jsonArrindex(

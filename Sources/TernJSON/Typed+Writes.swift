@@ -27,11 +27,12 @@ public enum JSONMSET {
 /// The types of the options that the command `JSON.SET` takes.
 public enum JSONSET {
   /// A choice between these options of `JSON.SET`: `NX | XX`.
-  public enum Condition: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Condition: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Writes only if there is no value at the path. This is `NX` in the syntax of `JSON.SET`.
-    case nx = "NX"
+    public static let nx = Self(word: "NX")
     /// Writes only if there is a value at the path. This is `XX` in the syntax of `JSON.SET`.
-    case xx = "XX"
+    public static let xx = Self(word: "XX")
   }
 }
 
@@ -152,65 +153,6 @@ extension KeyspaceWriting where Self: ~Copyable {
   @discardableResult public func jsonToggle(_ key: some KeyspaceBytes, path: some KeyspaceBytes) throws(TernError)
     -> [Bool?]
   { try run(.jsonToggle(key, path: path)) }
-}
-
-extension KeyspaceLeading {
-  /// Appends JSON values to the arrays at a path. This is the command `JSON.ARRAPPEND`.
-  @discardableResult public func jsonArrappend(
-    _ key: some KeyspaceBytes, path: some KeyspaceBytes, jsons: [some KeyspaceBytes]
-  ) async throws -> [Int?] { try await run(.jsonArrappend(key, path: path, jsons: jsons)) }
-  /// Inserts JSON values into the arrays at a path. This is the command `JSON.ARRINSERT`.
-  @discardableResult public func jsonArrinsert(
-    _ key: some KeyspaceBytes, path: some KeyspaceBytes, index: Int, jsons: [some KeyspaceBytes]
-  ) async throws -> [Int?] { try await run(.jsonArrinsert(key, path: path, index: index, jsons: jsons)) }
-  /// Removes and returns an element of the arrays at a path. This is the command `JSON.ARRPOP`.
-  @discardableResult public func jsonArrpop(
-    _ key: some KeyspaceBytes, path: some KeyspaceBytes = ".", index: Int? = nil
-  ) async throws -> [Bytes?] { try await run(.jsonArrpop(key, path: path, index: index)) }
-  /// Keeps only a range of the arrays at a path. This is the command `JSON.ARRTRIM`.
-  @discardableResult public func jsonArrtrim(_ key: some KeyspaceBytes, path: some KeyspaceBytes, start: Int, end: Int)
-    async throws -> [Int?]
-  { try await run(.jsonArrtrim(key, path: path, start: start, end: end)) }
-  /// Empties the arrays and objects at a path, and sets its numbers to 0. This is the command `JSON.CLEAR`.
-  @discardableResult public func jsonClear(_ key: some KeyspaceBytes, path: some KeyspaceBytes = ".") async throws
-    -> Int
-  { try await run(.jsonClear(key, path: path)) }
-  /// Deletes the JSON values at a path. This is the command `JSON.DEL`.
-  @discardableResult public func jsonDel(_ key: some KeyspaceBytes, path: some KeyspaceBytes = ".") async throws -> Int
-  { try await run(.jsonDel(key, path: path)) }
-  /// Deletes the JSON values at a path, as JSON.DEL. This is the command `JSON.FORGET`.
-  @discardableResult public func jsonForget(_ key: some KeyspaceBytes, path: some KeyspaceBytes = ".") async throws
-    -> Int
-  { try await run(.jsonForget(key, path: path)) }
-  /// Applies a JSON merge patch to the values at a path. This is the command `JSON.MERGE`.
-  public func jsonMerge(_ key: some KeyspaceBytes, path: some KeyspaceBytes, json: some KeyspaceBytes) async throws {
-    try await run(.jsonMerge(key, path: path, json: json))
-  }
-  /// Sets JSON values in several keys, all or none. This is the command `JSON.MSET`.
-  public func jsonMset(data: [JSONMSET.Data]) async throws { try await run(.jsonMset(data: data)) }
-  /// Adds to the numbers at a path. This is the command `JSON.NUMINCRBY`.
-  @discardableResult public func jsonNumincrby(
-    _ key: some KeyspaceBytes, path: some KeyspaceBytes, number: some KeyspaceBytes
-  ) async throws -> [Double?] { try await run(.jsonNumincrby(key, path: path, number: number)) }
-  /// Multiplies the numbers at a path. This is the command `JSON.NUMMULTBY`.
-  @discardableResult public func jsonNummultby(
-    _ key: some KeyspaceBytes, path: some KeyspaceBytes, number: some KeyspaceBytes
-  ) async throws -> [Double?] { try await run(.jsonNummultby(key, path: path, number: number)) }
-  /// Raises the numbers at a path to a power. This is the command `JSON.NUMPOWBY`.
-  @discardableResult public func jsonNumpowby(
-    _ key: some KeyspaceBytes, path: some KeyspaceBytes, number: some KeyspaceBytes
-  ) async throws -> [Double?] { try await run(.jsonNumpowby(key, path: path, number: number)) }
-  /// Sets or adds the JSON value at a path. This is the command `JSON.SET`.
-  @discardableResult public func jsonSet(
-    _ key: some KeyspaceBytes, path: some KeyspaceBytes, json: some KeyspaceBytes, condition: JSONSET.Condition? = nil
-  ) async throws -> Bool { try await run(.jsonSet(key, path: path, json: json, condition: condition)) }
-  /// Appends a JSON string to the strings at a path. This is the command `JSON.STRAPPEND`.
-  @discardableResult public func jsonStrappend(
-    _ key: some KeyspaceBytes, path: some KeyspaceBytes = ".", jsonString: some KeyspaceBytes
-  ) async throws -> [Int?] { try await run(.jsonStrappend(key, path: path, jsonString: jsonString)) }
-  /// Inverts the booleans at a path. This is the command `JSON.TOGGLE`.
-  @discardableResult public func jsonToggle(_ key: some KeyspaceBytes, path: some KeyspaceBytes) async throws -> [Bool?]
-  { try await run(.jsonToggle(key, path: path)) }
 }
 
 extension KeyspaceCommand {

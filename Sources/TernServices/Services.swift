@@ -18,7 +18,7 @@ public import Tern
 ///
 /// The articles Services, BackgroundWork and WebServices of the module Tern have an example of each service.
 public struct Services: Sendable {
-  /// A failure for a `KeyspaceLeading` from outside of this package, and for the queue of a refused type.
+  /// A failure for another database than 0, and for the queue of a refused type.
   private var knownStore: Result<any ServiceStore, TernError>
   let coder: any ValueCoder
   let logger: Logger?
@@ -32,18 +32,22 @@ public struct Services: Sendable {
   /// Creates services that store their data in a program's keyspace. Each service chooses its own time limits,
   /// durability and freshness. If `store` selects a database other than 0, all calls throw `noSuchDatabase`.
   ///
-  /// - Parameter logger: receives warnings, such as those about failed jobs and lost locks.
-  public init(_ store: TernKeyspace, logger: Logger? = nil) {
-    self.init(store.leader, logger: logger)
-    if store.database != 0 { knownStore = .failure(TernError(.noSuchDatabase, "the services are in database 0")) }
-  }
-
-  /// Creates services that store their data through a node, or in the `SimulatedCluster` of the product `TernTesting`.
+  /// On a Redis Cluster, each kind of service keeps its data in one hash slot. Locks and queues whose names have a hash
+  /// tag are in the tag's slot, and the queue of a ``PartitionedJob`` is spread over all shards.
   ///
   /// - Parameter logger: receives warnings, such as those about failed jobs and lost locks.
-  public init(_ store: any KeyspaceTransacting, logger: Logger? = nil) {
-    let node: NodeServiceStore = NodeServiceStore(store: store)
-    self.init(node, clock: node.clock, store.coder, logger)
+  public init(_ store: TernKeyspace, logger: Logger? = nil) {
+    let data: any ServiceStore =
+      switch store.location {
+      case .node(let node): NodeServiceStore(node, at: store.location)
+      case .simulated(let instance): NodeServiceStore(instance, at: store.location)
+      case .redisCluster(let cluster): ClusterServiceStore(cluster: cluster)
+      }
+    knownStore =
+      store.database == 0 ? .success(data) : .failure(TernError(.noSuchDatabase, "the services are in database 0"))
+    clock = store.node?.clock ?? .system
+    coder = store.coder
+    self.logger = logger
     store.register(
       TakeLock.self, KeepLock.self, FreeLock.self, AddJob.self, SyncJobs.self, ReportJob.self, CountJobs.self,
       FindJob.self, CancelJob.self,
@@ -51,28 +55,6 @@ public struct Services: Sendable {
       InvalidateTag.self,
       TakeRate.self, UseSession.self, WriteSession.self, EndSession.self, PauseJobs.self, ResumeJobs.self,
       FindPause.self, AbortJob.self)
-  }
-
-  /// Creates services that store their data in a `RedisClusterKeyspace`, or through the node of a `node.leader`, so
-  /// that a program can choose between the two at run time.
-  ///
-  /// On a Redis Cluster, each kind of service keeps its data in one hash slot. Locks and queues whose names have a hash
-  /// tag are in the tag's slot, and the queue of a ``PartitionedJob`` is spread over all shards.
-  ///
-  /// - Parameter logger: receives warnings, such as those about failed jobs and lost locks.
-  public init(_ store: any KeyspaceLeading, logger: Logger? = nil) {
-    if let leader = store as? any NodeLeading {
-      self.init(leader.store, logger: logger)
-    } else {
-      self.init((store as? RedisClusterKeyspace).map(ClusterServiceStore.init), clock: .system, store.coder, logger)
-    }
-  }
-
-  private init(_ store: (any ServiceStore)?, clock: TaskClock, _ coder: any ValueCoder, _ logger: Logger?) {
-    knownStore = store.map { .success($0) } ?? .failure(TernError(.notRunning, "there is no store"))
-    self.clock = clock
-    self.coder = coder
-    self.logger = logger
   }
 
   var store: any ServiceStore {
@@ -111,8 +93,7 @@ public struct Services: Sendable {
   func run<First: CustomCommand, Second: CustomCommand>(_ first: First, then second: Second) async throws -> (
     First.Output, Second.Output?
   ) {
-    guard let leader = try store.keyspace as? any NodeLeading else { return (try await run(first), nil) }
-    return try await leader.run(first, then: second)
+    try await store.keyspace.run(first, then: second)
   }
 }
 

@@ -16,7 +16,7 @@ struct StopOrder: Sendable {
   static func serve(_ services: Services, _ body: (StopOrder) async throws -> Void) async rethrows {
     let order: StopOrder = StopOrder(services.clock)
     let start: Duration = order.clock.uptime
-    let shared: StopNotice? = (((try? services.store) as? NodeServiceStore)?.store as? Node)?.stopNotice
+    let shared: StopNotice? = (try? services.store)?.keyspace.node?.stopNotice
     let endObservation: () -> Void =
       if let shared {
         shared.observe { order.notice.give(since: $0) }

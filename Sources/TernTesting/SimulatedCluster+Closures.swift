@@ -1,89 +1,52 @@
 internal import Foundation
-public import Tern
+package import Tern
 internal import TernEngine
 internal import TernNode
 internal import TernSimulation
 
-/// Closures run inside the leading node, as they do in a program that embeds that node. Each closure is one
-/// transaction, at one moment of virtual time. Virtual time passes while there is no leader, and until the transaction
-/// is acknowledged, but for at most ``commandLimit`` unless the call sets another limit.
-///
-/// These methods throw the errors of `Node` and `Node.leader`: `unavailable` if there was no leader in time, and
-/// nothing was applied; `outcomeUnknown` if the write was applied but may not survive, because no quorum confirmed it
-/// in time or the leader crashed. Inside a closure no time passes, and calls to the cluster throw `reentrant`.
-extension SimulatedCluster: KeyspaceTransacting {
-  /// Runs `body` on one consistent state of the leader's data. If the cluster's writes wait for a quorum, no failover
-  /// can undo what `body` has read. A read that the quorum does not confirm is repeated, so `body` may run several
-  /// times.
-  ///
-  /// - Throws: errors of `body`, `noSuchDatabase`, `unavailable`, `reentrant`.
-  public func read<Value>(
-    database: Int = 0, fileID: StaticString = #fileID, line: UInt = #line, _ body: (borrowing Reader) throws -> Value
-  ) throws -> Value {
-    try readOnLeader(.usual, nil, database, fileID, line, body)
-  }
-
-  /// Runs `body` on one consistent state of the leader's data, and returns once that state is as durable as
-  /// `durability` requires. With `.async`, it reads the leader's current data without waiting.
-  ///
-  /// - Throws: errors of `body`, `noSuchDatabase`, `unavailable`, `reentrant`; `refused` if this cluster cannot provide
-  ///   the durability.
-  @available(*, deprecated, message: "use keyspace.read { db in … }, with(consistency: .local) instead of .async")
-  public func read<Value: Sendable>(
-    database: Int = 0, durability: Node.Durability, fileID: StaticString = #fileID, line: UInt = #line,
-    _ body: (borrowing Reader) throws -> Value
-  ) throws -> Value {
-    try readOnLeader(.asked(durability), nil, database, fileID, line, body)
-  }
-
-  /// Runs `body` on data that are as fresh as `consistency` requires, like `Node.read`. This method always reads on the
-  /// leader; use ``read(on:database:_:)`` to read another node.
-  ///
-  /// - Throws: errors of `body`, `noSuchDatabase`, `unavailable`, `reentrant`; `stale` if a failover has lost the
-  ///   writes of the consistency token.
-  public func read<Value: Sendable>(
-    _ consistency: ReadConsistency, within limit: Duration? = nil, database: Int = 0, fileID: StaticString = #fileID,
-    line: UInt = #line, _ body: (borrowing Reader) throws -> Value
-  ) throws -> Value {
-    switch consistency {
-    case .local: return try readOnLeader(.nothing, limit, database, fileID, line, body)
-    case .atMost, .leader: return try readOnLeader(.usual, limit, database, fileID, line, body)
-    case .after(let token): return try readOnLeader(.usual, after: token, limit, database, fileID, line, body)
-    }
-  }
-
+/// Closures that run directly inside a node, at one moment of virtual time. Virtual time passes while there is no
+/// leader, and until a write is acknowledged, but for at most ``commandLimit`` unless the call sets another limit.
+/// Inside a closure no time passes, and calls to the cluster throw `reentrant`.
+extension SimulatedCluster {
+  /// A read of the cluster's own keyspace. A read that the quorum does not confirm is repeated.
   func readOnLeader<Value>(
-    _ wait: Wait, after token: ConsistencyToken? = nil, _ limit: Duration?, _ database: Int, _ fileID: StaticString,
-    _ line: UInt,
+    _ consistency: ReadConsistency, within limit: Duration?, target: ReadTarget,
     _ body: (borrowing Reader) throws -> Value
   ) throws -> Value {
-    let target = ReadTarget(database: database, site: CallSite(fileID, line))
-    return try onLeader(limit, fileID, line) { node, end in
+    let wait: Wait = consistency == .local ? .nothing : .committed
+    let token: ConsistencyToken? = if case .after(let token) = consistency { token } else { nil }
+    return try onLeader(limit, target.site.file, target.site.line) { node, end in
       try attemptRead(
         on: node, wait, after: token, target, checksSlots: true, while: { world.now <= end && leadingNode === node },
         body)
     }
   }
 
-  /// Runs `body` on the current data of the named node, as `node.read` does in that node's process. A follower's data
-  /// may be out of date.
+  /// Like `keyspace.read`, for Tern's own tests that have no task.
+  package func readAndWait<Value>(
+    database: Int = 0, fileID: StaticString = #fileID, line: UInt = #line, _ body: (borrowing Reader) throws -> Value
+  ) throws -> Value {
+    try readOnLeader(.leader, within: nil, target: ReadTarget(database: database, site: CallSite(fileID, line)), body)
+  }
+
+  /// Runs `body` on the current data of the named node, without the slot check. A follower's data may be out of date.
   ///
   /// - Throws: errors of `body`, `noSuchDatabase`, `loading`, `reentrant`; `notRunning` if the node is down or
   ///   suspended, `other` if there is no node with that name.
-  public func read<Value>(on name: String, database: Int = 0, _ body: (borrowing Reader) throws -> Value) throws
-    -> Value
-  {
-    try read(on: name, .nothing, ReadTarget(database: database), checksSlots: false, body)
+  package func read<Value>(
+    on name: String, database: Int = 0, _ body: (borrowing Reader) throws -> Value
+  ) throws -> Value {
+    try read(on: name, ReadTarget(database: database), checksSlots: false, body)
   }
 
   func read<Value>(
-    on name: String, _ wait: Wait, _ target: ReadTarget, checksSlots: Bool, _ body: (borrowing Reader) throws -> Value
+    on name: String, _ target: ReadTarget, checksSlots: Bool, _ body: (borrowing Reader) throws -> Value
   ) throws -> Value {
     stateLock.lock()
     defer { stateLock.unlock() }
     let end: Int64 = world.now + commandLimit.wholeMilliseconds
     switch try attemptRead(
-      on: try running(name), wait, after: nil, target, checksSlots: checksSlots, while: { world.now <= end }, body)
+      on: try running(name), .nothing, after: nil, target, checksSlots: checksSlots, while: { world.now <= end }, body)
     {
     case .done(let value): return value
     case .refused(let line): throw TernError(line: line)
@@ -115,65 +78,34 @@ extension SimulatedCluster: KeyspaceTransacting {
     }
   }
 
-  /// Runs `body` on the leader as one transaction, which is undone if `body` throws. Like `Node.write`, this method
-  /// does not wait for the quorum. A few milliseconds of virtual time pass, in which the other nodes usually receive
-  /// the write, but the write is lost if the leader is cut off. Use `transaction` to wait for the quorum.
-  ///
-  /// - Throws: errors of `body`, `noSuchDatabase`, `refused`, `unavailable`, `outcomeUnknown`, `reentrant`.
+  /// Runs `body` on the leader as one transaction, without waiting for the quorum. A few milliseconds of virtual time
+  /// pass, in which the other nodes usually receive the write, but the write is lost if the leader is cut off.
   @discardableResult
-  public func write<Value>(
+  package func writeUncommitted<Value>(
     database: Int = 0, fileID: StaticString = #fileID, line: UInt = #line, _ body: (borrowing Writer) throws -> Value
   ) throws -> Value {
-    try writeOnLeader(.moment, database, fileID, line, body, after: { $1 })
+    try writeOnLeader(.moment, database, fileID, line, body)
   }
 
-  /// Runs `body` on the leader as one transaction, and lets virtual time pass until the write is as durable as
-  /// `durability` requires.
-  ///
-  /// - Throws: errors of `body`, `noSuchDatabase`, `unavailable`, `outcomeUnknown`, `reentrant`; `refused` if the
-  ///   leader refuses the write, or if this cluster cannot provide the durability.
-  @available(*, deprecated, message: "use transaction(durability:) { db in … }, which also works on a follower")
+  /// Waits as `keyspace.transaction` does, for Tern's own tests that have no task. It keeps no receipt, so a lost
+  /// answer leaves the outcome unknown.
   @discardableResult
-  public func write<Value: Sendable>(
-    database: Int = 0, durability: Node.Durability, fileID: StaticString = #fileID, line: UInt = #line,
-    _ body: (borrowing Writer) throws -> Value
-  ) throws -> Value {
-    try writeOnLeader(.asked(durability), database, fileID, line, body, after: { $1 })
-  }
-
-  /// Runs `body` on the leader as one transaction, and waits until the write is as durable as `durability` requires.
-  /// Returns the result of `body`, and a token for the position in the leader's log after the write.
-  @available(
-    *, deprecated, message: "use transaction(durability:), within ConsistencyToken.ofWrites if you need the token"
-  )
-  public func writeWithToken<Value: Sendable>(
-    database: Int = 0, durability: Node.Durability, fileID: StaticString = #fileID, line: UInt = #line,
-    _ body: (borrowing Writer) throws -> Value
-  ) throws -> (value: Value, token: ConsistencyToken) {
-    try writeOnLeader(.asked(durability), database, fileID, line, body) { core, value in
-      (value, ConsistencyToken(core.notePosition()))
-    }
-  }
-
-  /// Waits as `transaction` does, for callers without tasks. It keeps no receipt, so a lost answer leaves the outcome
-  /// unknown.
   package func writeAndWait<Value>(
     fileID: StaticString = #fileID, line: UInt = #line, _ body: (borrowing Writer) throws -> Value
   ) throws -> Value {
-    try writeOnLeader(.asked(.configured), 0, fileID, line, body, after: { $1 })
+    try writeOnLeader(.committed, 0, fileID, line, body)
   }
 
-  private func writeOnLeader<Value, Outcome>(
-    _ wait: Wait, _ database: Int, _ fileID: StaticString, _ line: UInt, _ body: (borrowing Writer) throws -> Value,
-    after: (NodeCore, Value) -> Outcome
-  ) throws -> Outcome {
+  private func writeOnLeader<Value>(
+    _ wait: Wait, _ database: Int, _ fileID: StaticString, _ line: UInt, _ body: (borrowing Writer) throws -> Value
+  ) throws -> Value {
     try perform(writes: true, wait, nil, fileID, line) { core in
       try checkingSlots("\(fileID):\(line)") { tracker in
         let writer = try Writer(core.engine, database, coder: coder, tracker: tracker)
         return try body(writer)
       }
     } after: {
-      after($0, $1)
+      $1
     }
   }
 }
@@ -192,19 +124,10 @@ extension SimulatedCluster {
     case nothing
     /// As above. Then a moment passes in which the others can get the write, as between two lines of a real program.
     case moment
-    /// According to the leader's setting.
-    case usual
-    case asked(Node.Durability)
+    /// When the quorum holds it, if the cluster has one.
+    case committed
 
-    func quorum(_ core: NodeCore) -> Bool {
-      switch self {
-      case .nothing, .moment, .asked(.async): false
-      case .asked(.quorum): true
-      case .usual, .asked(.disk), .asked(.configured): core.offersQuorum
-      }
-    }
-
-    var disk: Bool { if case .asked(.disk) = self { true } else { false } }
+    func quorum(_ core: NodeCore) -> Bool { self == .committed && core.offersQuorum }
   }
 
   enum Attempt<Value> {
@@ -299,35 +222,8 @@ extension SimulatedCluster {
     }
   }
 
-  /// As above, for an instance, which sends its reads to the leader that it knows.
-  ///
-  /// - Parameter relayed: one attempt, if the call goes through the instance's relay
-  func read<Value>(
-    from sender: SimulatedInstance, _ leader: SimulatedLeader, until end: Int64, _ body: (NodeCore) throws -> Value,
-    after: (NodeCore, Value) -> Value, relayed: (_ end: Int64) throws -> LeaderAttempt<Value>
-  ) throws -> Value {
-    stateLock.lock()
-    defer { stateLock.unlock() }
-    var attempts: LeaderAttempts = try LeaderAttempts(within: leader.timeLimit, database: leader.database)
-    while true {
-      var outcome: LeaderAttempt<Value> = .again("there is no leader")
-      if try sender.isRelayed {
-        outcome = try relayed(end)
-      } else if let node: SimulatedNode = try leadingNode(knownTo: sender.name) {
-        switch try attempt(on: node, writes: false, leader.wait, until: end, body, after: after) {
-        case .done(let value): outcome = .done(value)
-        case .refused(let line): outcome = .again(line)
-        case .notHere: break
-        }
-      }
-      switch try attempts.step(after: outcome, timeLeft: .milliseconds(end - world.now)) {
-      case .done(let value): return value
-      case .pause(let duration): world.run(for: duration.wholeMilliseconds)
-      }
-    }
-  }
-
-  private func attempt<Value, Outcome>(
+  /// Runs `body` once on `node`. The caller holds the lock.
+  func attempt<Value, Outcome>(
     on node: SimulatedNode, writes: Bool, _ wait: Wait, until end: Int64, _ body: (NodeCore) throws -> Value,
     after: (NodeCore, Value) -> Outcome
   ) throws -> Attempt<Outcome> {
@@ -340,8 +236,6 @@ extension SimulatedCluster {
         if NotLeading.isSaid(by: refusal.line) { return .refused(refusal.line) }
         throw Node.noQuorum
       }
-      let waitsForDisk = wait.disk && writes
-      if waitsForDisk, let refusal = core.diskRefusal { throw TernError(.refused, refusal.line) }
       if let refusal = core.beginTransaction(
         writes: writes, isUndoable: true, awaitsQuorum: wait.quorum(core), needsMemory: false, now: now)
       {
@@ -355,9 +249,8 @@ extension SimulatedCluster {
         return .refused(error.message)
       }
       if writes, WriteTokens.current != nil { ending.token = ConsistencyToken(core.notePosition()) }
-      let limit = core.steadyTime + max(0, end - world.now)
       guard wait.quorum(core) else {
-        if waitsForDisk { core.awaitDisk(until: limit) { ending.outcome = $0 } } else { ending.outcome = .durable }
+        ending.outcome = .durable
         if writes, core.recallLeases() {
           ending.outcome = nil
           core.awaitHolders { ending.outcome = .durable }
@@ -365,13 +258,7 @@ extension SimulatedCluster {
         if case .moment = wait { ending.isSpreading = core.offersQuorum }
         return .done(outcome)
       }
-      core.awaitDurability { [unowned core] result in
-        guard waitsForDisk, result == .durable else {
-          ending.outcome = result
-          return
-        }
-        core.awaitDisk(until: limit) { ending.outcome = $0 }
-      }
+      core.awaitDurability { ending.outcome = $0 }
       return .done(outcome)
     }
     guard let begun else { return .notHere }

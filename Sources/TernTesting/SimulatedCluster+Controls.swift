@@ -2,16 +2,15 @@ internal import Foundation
 public import Tern
 internal import TernSimulation
 
-/// Faults of individual processes. The processes are named `node-0`, `node-1`, …, and `sentinel-0`, `sentinel-1`, ….
+/// Faults of individual processes. The processes are named `node-0`, `node-1` and so on.
 extension SimulatedCluster {
   /// The data nodes' names.
   public var nodeNames: [String] { stateLock.withLock { world.nodes.map { $0.name } } }
 
   /// The sentinels' names.
-  public var sentinelNames: [String] { stateLock.withLock { world.sentinels.map { $0.name } } }
+  package var sentinelNames: [String] { stateLock.withLock { world.sentinels.map { $0.name } } }
 
-  /// The name of the current leader, even if no node follows it yet; `nil` while there is no leader. In contrast,
-  /// ``primary`` names the leader only once the cluster has settled.
+  /// The name of the current leader, even if no node follows it yet; `nil` while there is no leader.
   public var leader: String? {
     stateLock.withLock {
       countQuestion()
@@ -117,8 +116,7 @@ extension SimulatedCluster {
     world.moveWallClock(of: try process(name).host, by: step < .zero ? -length : length)
   }
 
-  /// Suspends a process, as SIGSTOP does, until ``wake(_:)`` or ``wakeAll()``. Returns false if it is down, or already
-  /// suspended.
+  /// Suspends a process, as SIGSTOP does, until ``wake(_:)``. Returns false if it is down, or already suspended.
   ///
   /// - Throws: `other` if there is no process with that name.
   @discardableResult

@@ -4,47 +4,46 @@ internal import TernEngine
 internal import TernNode
 internal import TernSimulation
 
-/// The program's own commands. They run on the leading node like the cluster's closures, and clients reach them over
-/// the simulated network: `cluster.command("SHOP.RELEASE", "report", 7)`.
+/// The program's own commands. They run on the leading node, and Redis clients reach them over the simulated network.
 extension SimulatedCluster {
-  /// Registers custom commands on all nodes, including nodes that start later. See `Node.register`.
+  /// Registers custom commands on all nodes, including nodes that start later. See `TernKeyspace.register`.
   ///
   /// If the name of a command is invalid or already in use, the first call of that command throws.
   public func register(_ commands: any CustomCommand.Type...) { add(SimulatedProgram(commands: commands)) }
 
-  /// Runs a custom command on the leader, as one transaction. Like `Node.run`, this method does not wait for the
-  /// quorum; use `leader().run` to wait.
-  ///
-  /// - Throws: errors of the command, and those of ``write(database:fileID:line:_:)``; `unknownCommand` if it is not
-  ///   registered.
-  @discardableResult
-  public func run<Command: CustomCommand>(_ command: Command, database: Int) throws -> Command.Output {
-    let output: () throws -> Command.Output = try perform(writes: true, .moment, nil, #fileID, #line) { core in
-      try run(command, in: core, database: database, once: nil) { $0 }
-    } after: {
-      $1
-    }
-    return try output()
-  }
-
-  /// Returns a closure, as the reply of another version is read after the transaction, which has happened even if that
-  /// fails.
-  ///
-  /// - Parameter converted: makes the caller's error of one that the command has thrown.
   fileprivate func run<Command: CustomCommand>(
-    _ command: Command, in core: NodeCore, database: Int, once: OnceRecord?, converted: (any Error) -> any Error
-  ) throws -> () throws -> Command.Output {
-    guard let record = try record(of: Command.self, in: core) else {
-      let reply: Reply = try command.send(to: Writer(core.engine, database, coder: coder), once)
-      return { try Command.output(in: reply) }
+    _ command: Command, in engine: Engine, database: Int, once: OnceRecord?
+  ) throws -> CustomCommandResult<Command.Output> {
+    guard let core: NodeCore = engine.delegate as? NodeCore, let record = try record(of: Command.self, in: core) else {
+      return .reply(try command.send(to: Writer(engine, database, coder: coder), once))
     }
     do {
-      let output: Command.Output =
-        if let once { try command.perform(in: core.engine, database: database, record, for: self, once) } else {
-          try command.perform(in: core.engine, database: database, record, for: self)
-        }
-      return { output }
-    } catch { throw converted(error) }
+      guard let once else { return .output(try command.perform(in: engine, database: database, record, for: self)) }
+      return .output(try command.perform(in: engine, database: database, record, for: self, once))
+    } catch {
+      throw TernError(ofCommand: error)
+    }
+  }
+
+  /// Throws unless the program can call commands of this type.
+  ///
+  /// - Parameter name: that of the calling node, or nil for the test
+  fileprivate func checkRegistered(_ type: any CustomCommand.Type, on name: String?) throws(TernError) {
+    stateLock.lock()
+    defer { stateLock.unlock() }
+    let isKnown: Bool =
+      name.map { knows(type, on: $0) } ?? (deployments.common.has(type) || deployments.deployed.has(type))
+    guard isKnown else { throw TernError.unregistered(type) }
+    if let problem: String = CommandTable.problem(withName: type.name) { throw TernError(.configuration, problem) }
+    if let problem: TernError = TernError.versioned(type) { throw problem }
+    let first: (any CustomCommand.Type)? = deployments.common.commands.first {
+      $0.name.uppercased() == type.name.uppercased()
+    }
+    if !deployments.deployed.has(type), let first, first != type { throw Self.nameTaken(type) }
+  }
+
+  private static func nameTaken(_ type: any CustomCommand.Type) -> TernError {
+    TernError(.configuration, "\(type.name) is the name of another command")
   }
 
   func knows(_ type: any CustomCommand.Type, on name: String) -> Bool {
@@ -54,21 +53,18 @@ extension SimulatedCluster {
   /// Nil if the node's version of the program has another type for the command's name, or none.
   private func record(of type: any CustomCommand.Type, in core: NodeCore) throws -> UnsafeMutablePointer<CommandRecord>?
   {
-    guard deployments.common.has(type) || deployments.deployed.has(type) else { throw TernError.unregistered(type) }
-    if let problem = CommandTable.problem(withName: type.name) { throw TernError(.configuration, problem) }
-    if let problem = TernError.versioned(type) { throw problem }
     func first(in program: SimulatedProgram?) -> (any CustomCommand.Type)? {
       program?.commands.first { $0.name.uppercased() == type.name.uppercased() }
     }
-    let taken: TernError = TernError(.configuration, "\(type.name) is the name of another command")
-    if !deployments.deployed.has(type), let other = first(in: deployments.common), other != type { throw taken }
     let node: SimulatedNode? = world.nodes.first { $0.core === core }
     guard let own = first(in: node.flatMap { deployments.byNode[$0.name] }) ?? first(in: deployments.common),
       own == type
     else {
       return nil
     }
-    guard let record = core.engine.table.find(type.name), record.pointee.custom != nil else { throw taken }
+    guard let record = core.engine.table.find(type.name), record.pointee.custom != nil else {
+      throw Self.nameTaken(type)
+    }
     return record
   }
 }
@@ -76,8 +72,13 @@ extension SimulatedCluster {
 extension SimulatedCluster: CommandHost {
   var virtualMilliseconds: Int64 { stateLock.withLock { world.now } }
 
+  /// A write is checked before it is sent and again on the leader, but gives one warning.
+  func warn(of violation: SlotViolation) {
+    if warnings.last != violation.message { warnings.append(violation.message) }
+  }
+
   package func checkingSlots<Value>(_ command: String, _ body: (KeyTracker?) throws -> Value) throws -> Value {
-    try slotRule.run(at: command, warn: { warnings.append($0.message) }, body)
+    try slotRule.run(at: command, warn: { warn(of: $0) }, body)
   }
 
   package func running<Value>(_ command: String, _ body: () throws -> Value) throws -> Value {
@@ -88,42 +89,13 @@ extension SimulatedCluster: CommandHost {
   }
 }
 
-extension SimulatedLeader {
-  /// Runs a custom command on the leader, as one transaction, and returns its output. See `Leader.run`.
-  ///
-  /// - Throws: a `TernError` with the text of any error that the command throws; `unknownCommand` if the command is not
-  ///   registered; `unavailable`, `outcomeUnknown`, `refused`, `noSuchDatabase`, `reentrant`.
-  @discardableResult
-  public func run<Command: CustomCommand>(_ command: Command) throws -> Command.Output {
-    try perform(command, once: nil)
-  }
+extension SimulatedHost {
+  func register(_ command: any CustomCommand.Type) { cluster.add(SimulatedProgram(commands: [command]), to: name) }
 
-  /// Runs a custom command on the leader at most once for `id`. Within `lifetime`, a repeated call with the same id
-  /// returns the output of the first run. See `Leader.run(_:once:rememberedFor:)`.
-  ///
-  /// - Throws: a `TernError` with the text of any error that the command throws; `unknownCommand` if the command is not
-  ///   registered; `unavailable`, `outcomeUnknown`, `refused`, `noSuchDatabase`, `reentrant`.
-  @discardableResult
-  public func run<Command: CustomCommand>(
-    _ command: Command, once id: some KeyspaceBytes, rememberedFor lifetime: Duration
-  ) throws -> Command.Output {
-    try perform(command, once: try OnceRecord(id, lifetime: lifetime, words: try command.words()))
-  }
-
-  private func perform<Command: CustomCommand>(_ command: Command, once: OnceRecord?) throws -> Command.Output {
-    if let sender, !cluster.knows(Command.self, on: sender) { throw TernError.unregistered(Command.self) }
-    var output: () throws -> Command.Output = { throw TernError(.other, "\(Command.name) gave no reply") }
-    let write = CommandWrite(commitOptions, isRepeatable: once != nil) { engine in
-      guard let core: NodeCore = engine.delegate as? NodeCore else { return }
-      output = try cluster.run(command, in: core, database: database, once: once) { TernError(ofCommand: $0) }
-    } makeBatch: {
-      try ForwardedBatch(command, once: once, cluster.commands)
-    }
-    do {
-      guard let reply: Reply = try commitNow(write).replies.first?.get() else { return try output() }
-      return try Command.output(in: reply)
-    } catch let error as TernError {
-      throw TernError.unknownCommand(Command.name, answer: error)
+  func runner<Command: CustomCommand>(for type: Command.Type) throws -> CustomCommandRunner<Command> {
+    try cluster.checkRegistered(type, on: name)
+    return { [cluster] command, engine, database, once in
+      try cluster.run(command, in: engine, database: database, once: once)
     }
   }
 }

@@ -4,30 +4,18 @@ internal import TernEngine
 internal import TernNode
 internal import TernSimulation
 
-/// A cluster of data nodes and sentinels that runs in one process, in virtual time. They run the same state machines as
-/// real nodes and sentinels, on a simulated network and simulated disks, with faults on demand. A simulated minute
-/// takes a few seconds at most, and a seed replays a run exactly.
+/// A cluster of instances that runs in one process, in virtual time. They run the same state machines as real nodes, on
+/// a simulated network and simulated disks, with faults on demand. A simulated minute takes a few seconds at most, and
+/// a seed replays a run exactly.
 ///
 /// ```swift
-/// let cluster = SimulatedCluster(seed: 1, clients: 0, durability: .quorum, storage: .always)
-/// #expect(cluster.run(for: .seconds(20), untilSettled: true))
-/// try cluster.incr("visits")
-/// #expect(cluster.crashPrimary())
-/// let visits = try cluster.incr("visits")
-/// #expect(visits == 2)
+/// let cluster = SimulatedCluster(seed: 1, instances: 3)
+/// try await cluster.keyspace.increment("visits")
+/// #expect(cluster.failover())
+/// #expect(try await cluster.keyspace.increment("visits") == 2)
 /// ```
 ///
-/// As on a node, every command is a method, and ``read(database:fileID:line:_:)`` and
-/// ``write(database:fileID:line:_:)`` run closures. The article Testing of the module Tern shows how to test your own
-/// code with a simulated cluster. The built-in workloads record the replies that they receive, so that you can verify
-/// them:
-///
-/// ```swift
-/// cluster.startWorkload(clients: 3)
-/// cluster.sufferFaults(.mixed, for: .seconds(30))
-/// cluster.run(for: .seconds(30))
-/// #expect(cluster.verify().isEmpty, "\(cluster.transcript.suffix(50))")
-/// ```
+/// The article Testing of the module Tern shows how to test your own code with a simulated cluster.
 ///
 /// Several tasks may use the cluster; their calls run one after the other. A seed replays a run only if the calls come
 /// in the same order.
@@ -36,11 +24,10 @@ internal import TernSimulation
 /// separately from tests that use a simulated cluster. A read lets virtual time pass only if it has to wait for a
 /// commit or a leader.
 ///
-/// If you declare a record type through the cluster's `keyspace`, the type is declared on all instances. The cluster
-/// does not support `Node.roles` or `Node.optimistic`. Test code that uses either of them on a real `Node`.
+/// The cluster does not support `Node.roles` or `optimistic`. Test code that uses either of them on a real `Node`.
 ///
-/// The cluster's own subscriptions listen on the leader, and report `.missed` whenever the leader changes. Waiting for
-/// a message lets virtual time pass only if you subscribed through a `keyspace`.
+/// Subscriptions of the cluster's own ``keyspace`` listen on the leader, and report `.missed` whenever the leader
+/// changes.
 public final class SimulatedCluster: @unchecked Sendable {
   /// Guards everything else. Recursive, as a test may crash a process inside a closure.
   let stateLock = NSRecursiveLock()
@@ -84,7 +71,7 @@ public final class SimulatedCluster: @unchecked Sendable {
   var subscriptions: [SimulatedSubscription] = []
 
   /// What the acknowledgement of a write guarantees. It corresponds to the setting `tern-durability`.
-  public enum Durability: Sendable {
+  package enum Durability: Sendable {
     /// Replication is asynchronous, as in Redis, so a failover can lose acknowledged writes.
     case async
     /// A majority of the nodes holds every acknowledged write, and no failover undoes it.
@@ -92,33 +79,13 @@ public final class SimulatedCluster: @unchecked Sendable {
   }
 
   /// How the simulated nodes persist their data on disk.
-  public enum Storage: Sendable {
+  package enum Storage: Sendable {
     /// Each node saves an RDB file once a second. A crash loses all writes after the latest file.
     case snapshots
     /// Each node writes an append-only file, and syncs it once a second.
     case everySecond
     /// Each node writes an append-only file, and syncs it before it acknowledges a write.
     case always
-  }
-
-  /// Starts a cluster with the given numbers of data nodes, sentinels and clients. Each client keeps incrementing a
-  /// counter of its own. With the durability `.async`, the first node is the primary, and the other nodes follow it.
-  /// With `.quorum`, the sentinels elect the primary.
-  ///
-  /// - Parameters:
-  ///   - seed: determines all random choices. The same seed and the same calls give the same run, to the byte.
-  ///   - downAfter: how long a node must be silent before a sentinel considers it down (`down-after-milliseconds`).
-  ///   - storage: how the nodes persist their data. With the durability `.async`, this is ignored, and nodes always
-  ///     save snapshots.
-  public convenience init(
-    seed: UInt64, nodes: Int = 3, sentinels: Int = 3, clients: Int = 1, downAfter: Duration = .seconds(1),
-    durability: Durability = .async,
-    storage: Storage = .snapshots
-  ) {
-    self.init(
-      seed: seed, nodes: nodes, sentinels: sentinels, clients: clients, downAfter: downAfter, durability: durability,
-      storage: storage,
-      modules: [])
   }
 
   /// Starts a cluster whose data nodes load `modules`, as with `Node.Configuration.modules`. Each client keeps
@@ -130,10 +97,10 @@ public final class SimulatedCluster: @unchecked Sendable {
   ///   - downAfter: how long a node must be silent before a sentinel considers it down (`down-after-milliseconds`).
   ///   - storage: how the nodes persist their data. With the durability `.async`, this is ignored, and nodes always
   ///     save snapshots.
-  public init(
+  package init(
     seed: UInt64, nodes: Int = 3, sentinels: Int = 3, clients: Int = 1, downAfter: Duration = .seconds(1),
     durability: Durability = .async,
-    storage: Storage = .snapshots, modules: [NodeModule]
+    storage: Storage = .snapshots, modules: [NodeModule] = []
   ) {
     commands = CommandTable(NodeModules(of: modules).nodeCommands)
     world = World(seed: seed)
@@ -192,7 +159,7 @@ public final class SimulatedCluster: @unchecked Sendable {
   ///
   /// - Returns: whether the cluster is settled at the end.
   @discardableResult
-  public func run(for duration: Duration, untilSettled: Bool = false) -> Bool {
+  package func run(for duration: Duration, untilSettled: Bool = false) -> Bool {
     stateLock.lock()
     defer { stateLock.unlock() }
     // No time passes within a transaction.
@@ -204,7 +171,7 @@ public final class SimulatedCluster: @unchecked Sendable {
 
   /// Whether the cluster has settled: there is one primary, all other running nodes are connected to it, and every
   /// sentinel knows these nodes.
-  public var isSettled: Bool {
+  package var isSettled: Bool {
     stateLock.withLock {
       countQuestion()
       return world.settledPrimary != nil
@@ -212,7 +179,7 @@ public final class SimulatedCluster: @unchecked Sendable {
   }
 
   /// The name of the primary, such as `node-0`, if the cluster has settled; otherwise `nil`.
-  public var primary: String? {
+  package var primary: String? {
     stateLock.withLock {
       countQuestion()
       return world.settledPrimary?.name
@@ -222,18 +189,18 @@ public final class SimulatedCluster: @unchecked Sendable {
   /// Descriptions of the differences between the nodes in roles, offsets and contents; empty if the nodes agree. Stop
   /// the clients and let a moment pass first, because data in transit count as differences. This takes time in
   /// proportion to the number of keys.
-  public var disagreements: [String] { stateLock.withLock { world.divergences() } }
+  package var disagreements: [String] { stateLock.withLock { world.divergences() } }
 
   /// The number of writes that were acknowledged to clients.
-  public var acknowledgedWrites: Int {
+  package var acknowledgedWrites: Int {
     stateLock.withLock { world.clients.reduce(0) { $0 + $1.acknowledgements } + world.history.acknowledgedWrites }
   }
 
   /// The number of the workload's operations that were not answered, or whose reply said that the outcome is unknown.
-  public var unknownOutcomes: Int { stateLock.withLock { world.history.unknownOutcomes } }
+  package var unknownOutcomes: Int { stateLock.withLock { world.history.unknownOutcomes } }
 
   /// Stops all simulated clients, including the clients of workloads.
-  public func stopClients() {
+  package func stopClients() {
     stateLock.lock()
     defer { stateLock.unlock() }
     for client in world.clients { client.isStopped = true }
@@ -244,7 +211,7 @@ public final class SimulatedCluster: @unchecked Sendable {
   public var transcript: [String] { stateLock.withLock { world.transcript } }
 
   /// The first thousand faults that were injected, at random or by the test. Each line begins with the virtual time in
-  /// milliseconds. ``verify()`` lists these faults after the violations.
+  /// milliseconds.
   public var faultLog: [String] { stateLock.withLock { world.faultLog } }
 
   // MARK: workloads
@@ -252,7 +219,7 @@ public final class SimulatedCluster: @unchecked Sendable {
   /// Adds clients that run `workload`, and record the replies for ``verify()``. The clients ask the sentinels for the
   /// primary, or connect to any instance if there are no sentinels. They begin at once. You may call this method again
   /// with another workload.
-  public func startWorkload(clients: Int, _ workload: Workload = Workload()) {
+  package func startWorkload(clients: Int, _ workload: Workload = Workload()) {
     stateLock.lock()
     defer { stateLock.unlock() }
     var settings: TernSimulation.Workload = workload.inWorld
@@ -271,7 +238,7 @@ public final class SimulatedCluster: @unchecked Sendable {
   ///
   /// The check takes time in proportion to the number of operations. The search for a linearization is exponential in
   /// the worst case; it then gives up, and reports that it has done so.
-  public func verify() -> [String] {
+  package func verify() -> [String] {
     stateLock.lock()
     defer { stateLock.unlock() }
     let faults = world.faultLog
@@ -300,8 +267,7 @@ public final class SimulatedCluster: @unchecked Sendable {
 
   // MARK: faults
 
-  /// Schedules random faults for the next `duration` of virtual time. Call ``run(for:untilSettled:)`` to let that time
-  /// pass.
+  /// Schedules random faults for the next `duration` of virtual time. Call ``advance(by:)`` to let that time pass.
   public func sufferFaults(_ faults: Faults, for duration: Duration) {
     stateLock.lock()
     defer { stateLock.unlock() }
@@ -313,13 +279,13 @@ public final class SimulatedCluster: @unchecked Sendable {
   public func endFaults() { stateLock.withLock { world.endFaults() } }
 
   /// The number of injected faults of each kind, by the kind's name.
-  public var injectedFaults: [String: Int] {
+  package var injectedFaults: [String: Int] {
     stateLock.withLock { Dictionary(world.injected.map { ($0.key.rawValue, $0.value) }, uniquingKeysWith: { $0 + $1 }) }
   }
 
   /// Kills the primary, as `kill -9` does. Returns false, and does nothing, if the cluster has no settled primary.
   @discardableResult
-  public func crashPrimary() -> Bool {
+  package func crashPrimary() -> Bool {
     stateLock.lock()
     defer { stateLock.unlock() }
     guard let primary = world.settledPrimary else { return false }
@@ -330,7 +296,7 @@ public final class SimulatedCluster: @unchecked Sendable {
   /// Cuts the primary off from all other processes until ``heal()``. Returns false, and does nothing, if the cluster
   /// has no settled primary.
   @discardableResult
-  public func isolatePrimary() -> Bool {
+  package func isolatePrimary() -> Bool {
     stateLock.lock()
     defer { stateLock.unlock() }
     guard let primary = world.settledPrimary else { return false }
@@ -341,7 +307,7 @@ public final class SimulatedCluster: @unchecked Sendable {
   /// Suspends the primary, as SIGSTOP does, until ``wakeAll()``. Returns false, and does nothing, if the cluster has no
   /// settled primary.
   @discardableResult
-  public func putPrimaryToSleep() -> Bool {
+  package func putPrimaryToSleep() -> Bool {
     stateLock.lock()
     defer { stateLock.unlock() }
     guard let primary = world.settledPrimary else { return false }
@@ -350,7 +316,7 @@ public final class SimulatedCluster: @unchecked Sendable {
   }
 
   /// Resumes all suspended processes.
-  public func wakeAll() { stateLock.withLock { world.wakeAll() } }
+  package func wakeAll() { stateLock.withLock { world.wakeAll() } }
 
   /// Ends all network faults.
   public func heal() { stateLock.withLock { world.heal() } }

@@ -25,8 +25,7 @@ extension SimulatedCluster {
     /// The average time between episodes in which each write and sync on one node's disk fails with a probability of
     /// 0.5; `nil` for none. An episode lasts from 50 ms to 2 s.
     public var failingDiskPeriod: Duration?
-    /// The average time between power failures that hit all nodes at once; `nil` for none. Only nodes with
-    /// ``SimulatedCluster/Storage/always`` keep all their data through such a failure.
+    /// The average time between power failures that hit all nodes at once; `nil` for none.
     public var blackoutPeriod: Duration?
     /// The average time between orderly shutdowns (SIGTERM) of a node; `nil` for none. The node restarts after
     /// `restartDelay`.
@@ -67,7 +66,7 @@ extension SimulatedCluster {
     /// How long a message takes to cross the network.
     public var latency: ClosedRange<Duration> = .zero...(.milliseconds(3))
     /// Whether to skip any crash after which more nodes would have lost acknowledged data at the same time than the
-    /// protocol tolerates (one node of three). This applies only with ``SimulatedCluster/Durability/quorum``.
+    /// protocol tolerates (one node of three).
     public var sparesQuorum = true
 
     /// Creates a configuration that injects no faults, apart from the network's latency.
@@ -130,9 +129,9 @@ extension SimulatedCluster {
 
   /// The operations that simulated clients send. Every value is written only once, so the result of a read identifies
   /// the write that it saw.
-  public struct Workload: Sendable {
+  package struct Workload: Sendable {
     /// A kind of operation that the clients of a workload send.
-    public enum Kind: Sendable, CaseIterable {
+    package enum Kind: Sendable, CaseIterable {
       /// Reads and writes of a string, with GET and SET.
       case register
       /// Writes whose reply contains the previous value, with SET … GET.
@@ -148,18 +147,18 @@ extension SimulatedCluster {
     }
 
     /// The kinds of operations that the clients send, each equally often; by default all kinds.
-    public var kinds = Kind.allCases
+    package var kinds = Kind.allCases
     /// The number of keys in use at one time for each kind of operation. Fewer keys mean more contention.
-    public var keysPerKind = 2
+    package var keysPerKind = 2
     /// The fraction of operations that only read, from 0 to 1.
-    public var readShare = 0.4
+    package var readShare = 0.4
     /// The average time between two operations of a client.
-    public var pause: Duration = .milliseconds(20)
+    package var pause: Duration = .milliseconds(20)
     /// The time after which a client stops waiting for a reply, and records the operation's outcome as unknown.
-    public var timeout: Duration = .milliseconds(1_500)
+    package var timeout: Duration = .milliseconds(1_500)
 
     /// Creates a workload with all kinds of operations, and two keys for each kind.
-    public init() {}
+    package init() {}
 
     var inWorld: TernSimulation.Workload {
       var workload = TernSimulation.Workload()

@@ -1,5 +1,5 @@
 internal import Foundation
-package import Tern
+internal import Tern
 internal import TernEngine
 internal import TernNode
 internal import TernSimulation
@@ -63,11 +63,11 @@ final class SimulatedFeedHost: FeedHost, @unchecked Sendable {
   func readLogFile(from offset: Int64, limit: Int) async throws -> [UInt8]? { nil }
 }
 
-extension SimulatedLeader {
-  package var feedHost: any FeedHost {
+extension SimulatedHost {
+  var feedHost: any FeedHost {
     get throws {
       try cluster.stateLock.withLock {
-        guard let node: SimulatedNode = try instance.map(cluster.running) ?? cluster.leadingNode else {
+        guard let node: SimulatedNode = try name.map(cluster.running) ?? cluster.leadingNode else {
           throw TernError(.unavailable, "there is no leader")
         }
         return try SimulatedFeedHost(node: node, in: cluster)

@@ -6,11 +6,12 @@ internal import TernSimulation
 
 /// A follower's calls go through its node's relay and the simulated network, as those of a real instance do.
 extension SimulatedInstance {
-  /// False while it leads, and in a cluster without a quorum.
-  var isRelayed: Bool {
+  /// The leader that its relay reaches. nil while it leads, and in a cluster without a quorum.
+  var relayedLeader: RemoteLeader? {
     get throws(TernError) {
-      guard let core: NodeCore = try cluster.running(name).core else { return false }
-      return core.leaderAddress != .here && core.relay?.carriesProgram == true
+      guard let core: NodeCore = try cluster.running(name).core, core.relay?.carriesProgram == true else { return nil }
+      guard case .at(let host, let port) = core.leaderAddress else { return nil }
+      return RemoteLeader(address: ServerAddress(host: host, port: port), isRelayed: true)
     }
   }
 
@@ -33,14 +34,19 @@ extension SimulatedInstance {
     cluster.stateLock.withLock { (try? SimulatedReads.of(try cluster.running(name), in: cluster)).flatMap(find) }
   }
 
-  /// One attempt to read on the leader.
-  func forward(_ batch: ForwardedBatch, database: Int, durability: Node.Durability?, until end: Int64) throws
-    -> LeaderAttempt<ForwardedBatch.Outcome>
-  {
-    let left: Int64 = max(1, end - cluster.world.now)
-    let forwarding: Forwarding = Forwarding(
-      batch, isRelayed: true, database: database, durability: durability, withinMilliseconds: left)
-    let outcome: ProgramCall.Outcome = try relay(.commands(forwarding.commands), until: end)
-    return try forwarding.verdict(on: ProgramCall.replies(in: outcome))
+  /// Asks a primary without a relay for its position, until it answers or `end` has come.
+  func askPrimary(until end: Int64) throws -> HistoryPosition {
+    let limit: Duration = .milliseconds(end - cluster.world.now)
+    var attempts: LeaderAttempts = try LeaderAttempts(within: limit, database: 0)
+    let host: SimulatedHost = SimulatedHost(cluster, name: name)
+    while true {
+      let attempt: LeaderAttempt<ForwardedBatch.Outcome> = try host.readAsLeader(
+        wantsToken: true, within: .milliseconds(end - cluster.world.now)
+      ) { _ in [] }
+      switch try attempts.step(after: attempt, timeLeft: .milliseconds(end - cluster.world.now)) {
+      case .done(let outcome): if let token: ConsistencyToken = outcome.token { return token.position }
+      case .pause(let duration): cluster.world.run(for: duration.wholeMilliseconds)
+      }
+    }
   }
 }

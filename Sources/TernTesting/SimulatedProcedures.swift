@@ -1,5 +1,5 @@
 internal import Foundation
-package import Tern
+internal import Tern
 internal import TernEngine
 internal import TernNode
 internal import TernSimulation
@@ -46,9 +46,9 @@ struct SimulatedProcedures {
   mutating func removeAll(on node: String) { own[node] = nil }
 }
 
-extension SimulatedLeader {
-  package func declare(_ procedure: ProcedureDefinition) -> TernError? {
-    cluster.stateLock.withLock { cluster.declare(procedure, on: instance) }
+extension SimulatedHost {
+  func declare(_ procedure: ProcedureDefinition) -> TernError? {
+    cluster.stateLock.withLock { cluster.declare(procedure, on: name) }
   }
 }
 

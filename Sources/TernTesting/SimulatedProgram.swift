@@ -151,7 +151,7 @@ extension SimulatedCluster {
   private static let gossipMilliseconds: Int64 = 300
 
   private func declare(_ record: (some Record).Type, on name: String) {
-    _ = SimulatedInstance(cluster: self, name: name).collection(record)
+    _ = SimulatedInstance(cluster: self, name: name).keyspace.records(record)
   }
 
   /// Deploys a version of the program to all nodes, one after the other. The node that leads at the start comes last.

@@ -140,11 +140,7 @@ final class SimulatedReads: ReadHost, @unchecked Sendable {
       case .askPrimary:
         let askedAt: Int64 = steadyTime
         do {
-          let token: ConsistencyToken = try instance.leader(within: .milliseconds(end - world.now)).runWithPosition(
-            .command("EXISTS", "")
-          )
-          .token
-          call.take(LeaderPosition(token.position, askedAt: askedAt))
+          call.take(LeaderPosition(try instance.askPrimary(until: end), askedAt: askedAt))
         } catch {
           try call.failed(error)
         }

@@ -1,23 +1,8 @@
 internal import Foundation
-public import Tern
+internal import Tern
 internal import TernEngine
 internal import TernNode
 internal import TernSimulation
-
-extension SimulatedCluster {
-  /// Returns a collection as the instance on the named node sees it. Only that node declares the type's indexes, and
-  /// keeps them until another version of the program is deployed to it. Reads and live queries use that node's data,
-  /// and writes go to the leader. In contrast, `collection(_:)` declares the indexes on all nodes, and reads on the
-  /// leader.
-  ///
-  /// - Throws: `other` if there is no node with that name.
-  public func collection<Value: Record>(_ type: Value.Type, on name: String) throws(TernError) -> RecordCollection<
-    Value
-  > {
-    guard nodeNames.contains(name) else { throw unknown(name, among: nodeNames) }
-    return SimulatedLeader(cluster: self, database: 0, durability: nil, instance: name).collection(type)
-  }
-}
 
 /// The node whose indexes a collection uses.
 struct SimulatedRecordHost: RecordHost {
@@ -38,27 +23,12 @@ struct SimulatedRecordHost: RecordHost {
     cluster.add(SimulatedProgram(commands: commands, collections: [(type, declare)]), to: name)
   }
 
-  func read<Value>(_ body: (borrowing Reader) throws -> Value) throws -> Value {
-    if let name {
-      try cluster.read(on: name, body)
-    } else {
-      try cluster.readOnLeader(.nothing, nil, 0, #fileID, #line, body)
-    }
-  }
-
   nonisolated(nonsending) func read<Value: Sendable>(
     _ consistency: ReadConsistency, _ body: (borrowing Reader) throws -> Value
   )
     async throws -> Value
   {
-    try readNow(consistency, body)
-  }
-
-  private func readNow<Value: Sendable>(_ consistency: ReadConsistency, _ body: (borrowing Reader) throws -> Value)
-    throws -> Value
-  {
-    guard let instance else { return try cluster.read(consistency, within: limit, body) }
-    return try instance.read(consistency, within: limit, body)
+    try SimulatedHost(cluster, name: name).read(consistency, within: limit, target: ReadTarget(database: 0), body)
   }
 
   var reads: any ReadHost {
@@ -74,11 +44,7 @@ struct SimulatedRecordHost: RecordHost {
 
   nonisolated(nonsending) func whenUnlocked<Value>(_ body: () throws -> Value) async throws -> Value { try body() }
 
-  func string(at key: Bytes) throws -> Bytes? { try read { try $0.get(key, as: Bytes.self) } }
-
   private var instance: SimulatedInstance? { name.map { SimulatedInstance(cluster: cluster, name: $0) } }
-
-  var localSnapshot: RecordSnapshot? { instance?.snapshot { $0.settled(.local) } }
 
   /// The test's own collections have no instance, and no shortcut: their reads include the writes that are under way.
   func settled(_ consistency: ReadConsistency) -> RecordSnapshot? {

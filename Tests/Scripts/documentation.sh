@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Has DocC check the documentation of the targets that .spi.yml publishes: every link must lead to a public symbol or to an article.
 #
-# Also compares their public API with the record: see public-names.py. And it checks the compiler's message for a field
-# that cannot be indexed.
+# Also compares their public API with the snapshot, or rewrites that with --record: see public-names.py.
+# And it checks the compiler's message for a field that cannot be indexed.
 #
 #   Tests/Scripts/documentation.sh [PRODUCTS [--record]]     PRODUCTS: the folder of a build, .build/release by default
 set -euo pipefail
@@ -33,13 +33,12 @@ messages=$(swiftc -typecheck -diagnostic-style llvm -I "$products/Modules" -modu
 [ "$(grep -c 'error: .*must conform to Indexable' <<<"$messages")" = 3 ] || fail "error: an unindexable field is not explained: $messages"
 status=0
 for module in $(sed -n 's/.*documentation_targets: *\[\(.*\)\].*/\1/p' .spi.yml | tr -d ','); do
-  mkdir "$work/$module"
+  mkdir -p "$work/graphs/$module"
   "$tools/swift-symbolgraph-extract" -module-name "$module" -I "$products/Modules" -target "$(basename "$(dirname "$products")")" \
-    -minimum-access-level public -output-dir "$work/$module" -module-cache-path "$products/ModuleCache" "${clang[@]}"
-  python3 Tests/Compatibility/public-names.py "$module" "$work/$module" "${@:2}" || status=1
+    -minimum-access-level public -output-dir "$work/graphs/$module" -module-cache-path "$products/ModuleCache" "${clang[@]}"
   catalog=()
   [ ! -d "Sources/$module/$module.docc" ] || catalog=("Sources/$module/$module.docc")
-  "$tools/docc" convert ${catalog[@]+"${catalog[@]}"} --additional-symbol-graph-dir "$work/$module" --output-path "$work/$module.doccarchive" \
+  "$tools/docc" convert ${catalog[@]+"${catalog[@]}"} --additional-symbol-graph-dir "$work/graphs/$module" --output-path "$work/$module.doccarchive" \
     --fallback-display-name "$module" --fallback-bundle-identifier "$module" >"$work/report" 2>&1 || { cat "$work/report"; exit 1; }
   # Left out: parameters without a description, names of overloaded methods that could mean any of them, and additions to types of another module,
   # which have no page here. The place is on the next line.
@@ -50,5 +49,6 @@ for module in $(sed -n 's/.*documentation_targets: *\[\(.*\)\].*/\1/p' .spi.yml 
     status=1
   fi
 done
+python3 Tests/Compatibility/public-names.py "$work/graphs" "${@:2}" || status=1
 [ "$status" = 0 ] || fail "error: the documentation has broken links, or the public API has changed"
 note "the documentation's links are whole"

@@ -51,11 +51,11 @@ run_tests() {
 }
 
 # no_warnings LOG: fails if the output of a build has warnings about this package. They are errors here, and not in the
-# manifest, where a newer compiler's would stop every user. APITests uses deprecated names on purpose.
+# manifest, where a newer compiler's would stop every user.
 no_warnings() {
   local warnings line
   warnings=$(sed $'s/\x1b\\[[0-9;]*m//g' "$1" | grep -F "$(pwd -P)/" | grep -E '^/.*:[0-9]+:[0-9]+: warning: ' |
-    grep -v -e '/\.build/' -e '/Tests/Compatibility/APITests/.*deprecated' | sort -u || true)
+    grep -v '/\.build/' | sort -u || true)
   [ -n "$warnings" ] || return 0
   while IFS= read -r line; do
     echo "${line/: warning: /: error: }"

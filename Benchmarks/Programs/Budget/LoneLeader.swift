@@ -5,23 +5,20 @@ import Tern
 final class LoneLeader: Sendable {
   static let ids: ClosedRange<Int> = 1...1000
 
-  let tickets: RecordCollection<Ticket>
-  let node: Node
+  private let node: Node
   let store: TernKeyspace
-  /// The same records as `tickets`.
-  let records: TernRecords<Ticket>
+  let tickets: TernRecords<Ticket>
   private let folder: URL = FileManager.default.temporaryDirectory.appending(path: "tern-budget-\(UUID())")
 
   init() {
     node = Self.start(in: folder.path)
-    tickets = node.collection(Ticket.self)
     store = node.keyspace
-    records = store.records(Ticket.self)
-    _ = CallingThread.run { [node, tickets] in
-      try await node.transaction { db in for id in Self.ids { try db.insert(Ticket(id: id)) } }
+    tickets = store.records(Ticket.self)
+    _ = CallingThread.run { [store, tickets] in
+      try await store.transaction { db in for id in Self.ids { try db.insert(Ticket(id: id)) } }
       // The first write after a read publishes a snapshot.
-      _ = try await tickets.count(.leader)
-      return try await node.leader.increment("n")
+      _ = try await tickets.count()
+      return try await store.increment("n")
     }
   }
 

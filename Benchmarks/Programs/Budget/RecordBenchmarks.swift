@@ -34,21 +34,12 @@ enum RecordBenchmarks {
   static let all: [MicroBenchmark] = [
     decoding("records: decode", Ticket(id: 1234)),
     decoding("records: decode dates, an enum, an array and Unicode", Order()),
-    reading("records: linearizable get") { leader, id in try await leader.tickets.get(id, .leader)?.id ?? 0 },
+    reading("records: linearizable get") { leader, id in try await leader.tickets.get(id)?.id ?? 0 },
     reading("records: linearizable closure with one get") { leader, id in
-      try await leader.node.read(.leader) { try $0.get(Ticket.self, id: id) }?.id ?? 0
-    },
-    reading("records: linearizable page of ten") { leader, _ in
-      try await leader.tickets.where(\.owner == "user-7").order(by: \.opened, .descending).page(10, .leader).count
-    },
-    reading("leader: GET") { leader, _ in try await leader.node.leader.get("n", as: Int.self) ?? 0 },
-    // Each of these has a counterpart above, which uses the earlier form of the call.
-    reading("keyspace: get of a record") { leader, id in try await leader.records.get(id)?.id ?? 0 },
-    reading("keyspace: closure with one get") { leader, id in
       try await leader.store.read { try $0.get(Ticket.self, id: id) }?.id ?? 0
     },
-    reading("keyspace: page of ten") { leader, _ in
-      try await leader.records.where(\.owner == "user-7").order(by: \.opened, .descending).page(10).count
+    reading("records: linearizable page of ten") { leader, _ in
+      try await leader.tickets.where(\.owner == "user-7").order(by: \.opened, .descending).page(10).count
     },
     reading("keyspace: GET") { leader, _ in try await leader.store.get("n", as: Int.self) ?? 0 },
     setting("records: set under an index, with the same entries", observers: 0),
@@ -58,18 +49,21 @@ enum RecordBenchmarks {
   /// - Parameter observers: of other ranges of the same index
   private static func setting(_ name: String, observers count: Int) -> MicroBenchmark {
     MicroBenchmark(name) {
-      guard let running = try? RunningNode([], [], []), (try? running.node.collection(Ticket.self).count()) == 0 else {
+      guard let running = try? RunningNode([], [], []) else { return MicroRun(run: { 0 }) }
+      let store: TernKeyspace = running.node.keyspace.with(consistency: .local)
+      // The query waits until the index is built.
+      guard CallingThread.run({ try await store.records(Ticket.self).count() }) == 0 else {
         return MicroRun(run: { 0 })
       }
       // Other ids than those of `LoneLeader`, whose recent writes the index would not have to decode.
       let records: [(key: String, json: [UInt8])] = LoneLeader.ids.map { $0 + 1000 }.map {
         ("ticket:\($0)", (try? RecordJSON.encode(Ticket(id: $0))) ?? [])
       }
-      func setAll() -> Int { records.count { (try? running.node.set($0.key, $0.json)) != nil } }
+      func setAll() -> Int { records.count { (try? running.data.set($0.key, $0.json)) != nil } }
       nonisolated(unsafe) var observers: [LiveResult<Int>.AsyncIterator] = []
-      _ = CallingThread.run { [node = running.node] in
+      _ = CallingThread.run {
         for number in 0..<count {
-          var counts: LiveResult<Int>.AsyncIterator = node.observe {
+          var counts: LiveResult<Int>.AsyncIterator = store.observe {
             try $0.count(of: Ticket.where(\.owner == "user-\(number)x"))
           }
           .makeAsyncIterator()

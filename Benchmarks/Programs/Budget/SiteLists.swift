@@ -38,9 +38,14 @@ enum SiteLists {
     let node = try Node()
     try node.start()
     defer { node.stop() }
-    try load(into: node)
+    let store: TernKeyspace = node.keyspace
+    _ = (
+      store.records(User.self), store.records(Article.self), store.records(Follow.self), store.records(Favorite.self)
+    )
+    let data: StandaloneKeyspace = try node.standalone()
+    try load(into: data)
     while let words: [Substring] = readLine()?.split(separator: " "), words.count == 2, let offset = Int(words[1]) {
-      let (rows, time) = try words[0] == "tags" ? tags(on: node) : page(words[0], offset: offset, on: node)
+      let (rows, time) = try words[0] == "tags" ? tags(on: data) : page(words[0], offset: offset, on: data)
       FileHandle.standardOutput.write(Data((rows + ["end \(time)\n"]).joined(separator: "\n").utf8))
     }
   }
@@ -56,12 +61,12 @@ enum SiteLists {
     }
   }
 
-  private static func tags(on node: Node) throws -> ([String], Int) {
-    try timed(on: node) { db in try db.distinct(\.tags, of: Article.where(.all)) }
+  private static func tags(on data: StandaloneKeyspace) throws -> ([String], Int) {
+    try timed(on: data) { db in try db.distinct(\.tags, of: Article.where(.all)) }
   }
 
-  private static func page(_ name: Substring, offset: Int, on node: Node) throws -> ([String], Int) {
-    let (page, time) = try timed(on: node) { db in
+  private static func page(_ name: Substring, offset: Int, on data: StandaloneKeyspace) throws -> ([String], Int) {
+    let (page, time) = try timed(on: data) { db in
       let details: RecordRelation<Article, (User?, Int, Bool, Bool)> = .all(
         .one(User.self, by: \.author),
         .count { Favorite.where(\.article == $0.id) },
@@ -80,37 +85,37 @@ enum SiteLists {
     return (rows, time)
   }
 
-  private static func timed<Value>(on node: Node, _ body: (borrowing Reader) throws -> Value) throws -> (Value, Int) {
+  private static func timed<Value>(on data: StandaloneKeyspace, _ body: (borrowing Reader) throws -> Value) throws -> (
+    Value, Int
+  ) {
     let began = Int(clock())
-    let value: Value = try node.read { db in try body(db) }
+    let value: Value = try data.read { db in try body(db) }
     return (value, Int(clock()) - began)
   }
 
   /// The files have only numbers. Both sides derive the same texts from them.
-  private static func load(into node: Node) throws {
-    _ = (
-      node.collection(User.self), node.collection(Article.self), node.collection(Follow.self),
-      node.collection(Favorite.self)
-    )
+  private static func load(into data: StandaloneKeyspace) throws {
     let (line, body) = (String(repeating: "word ", count: 12), String(repeating: "word ", count: 100))
-    try load("users", columns: 1, into: node) { User(id: $0[0], name: "user\($0[0])", bio: line) }
-    try load("articles", columns: 3, into: node) { row in
+    try load("users", columns: 1, into: data) { User(id: $0[0], name: "user\($0[0])", bio: line) }
+    try load("articles", columns: 3, into: data) { row in
       Article(
         id: row[0], author: row[1], created: Date(timeIntervalSince1970: Double(row[2])),
         tags: row[3...].map { "tag\($0)" },
         title: "The article number \(row[0])", description: line, body: body)
     }
-    try load("follows", columns: 2, into: node) { Follow(follower: $0[0], author: $0[1]) }
-    try load("favorites", columns: 2, into: node) { Favorite(user: $0[0], article: $0[1]) }
+    try load("follows", columns: 2, into: data) { Follow(follower: $0[0], author: $0[1]) }
+    try load("favorites", columns: 2, into: data) { Favorite(user: $0[0], article: $0[1]) }
   }
 
-  private static func load<Value: Record>(_ file: String, columns: Int, into node: Node, _ make: ([Int]) -> Value)
+  private static func load<Value: Record>(
+    _ file: String, columns: Int, into data: StandaloneKeyspace, _ make: ([Int]) -> Value
+  )
     throws
   {
     let lines: [ArraySlice<UInt8>] = try [UInt8](Data(contentsOf: URL(filePath: file))).split(
       separator: UInt8(ascii: "\n"))
     for start in stride(from: 0, to: lines.count, by: 100) {
-      try node.write { db in
+      try data.write { db in
         for line in lines[start...].prefix(100) {
           let row: [Int] = line.split { $0 <= UInt8(ascii: " ") }.compactMap {
             Int(String(decoding: $0, as: UTF8.self))

@@ -23,11 +23,11 @@ enum ThreadBenchmarks {
       ("only sets", 1),
     ]
     for (name, period) in mixes {
-      let times: [[Double]] = (0..<rounds).map { _ in [1, 2, 8].map { nanoseconds(running.node, threads: $0, period) } }
+      let times: [[Double]] = (0..<rounds).map { _ in [1, 2, 8].map { nanoseconds(running.data, threads: $0, period) } }
       let columns: [String] =
         [spread(times.map { $0[0] }, "%.0f")] + [1, 2].map { i in spread(times.map { $0[0] / $0[i] }, "%.2f") }
       let tails: [String] = [2, 8].map { threads in
-        spread((0..<5).map { _ in tail(running.node, threads: threads, period) }, "%.0f")
+        spread((0..<5).map { _ in tail(running.data, threads: threads, period) }, "%.0f")
       }
       print("| \(name) | \((columns + tails).joined(separator: " | ")) |")
     }
@@ -60,17 +60,11 @@ enum ThreadBenchmarks {
         try await Task.sleep(for: .milliseconds(1))
       }
     }
-    defer { writer.cancel() }
+    defer { withExtendedLifetime(leader) { writer.cancel() } }
+    let tickets: TernRecords<Ticket> = leader.tickets.with(consistency: .local)
     func time(threads: Int) -> Duration {
       ContinuousClock().measure {
-        run(threads: threads) {
-          for _ in 0..<20_000 / threads {
-            let page: RecordPage<Ticket>? = try? leader.tickets.where(\.owner == "user-7").order(
-              by: \.opened, .descending
-            ).page(10)
-            if page?.count != 10 { fail("a page is incomplete") }
-          }
-        }
+        run(threads: threads) { _ = CallingThread.run { try await readPages(20_000 / threads, of: tickets) } }
       }
     }
     let ratios: [Double] = (0..<rounds).map { _ in time(threads: 1) / time(threads: 2) }
@@ -82,23 +76,32 @@ enum ThreadBenchmarks {
     )
   }
 
+  /// Returns `count`.
+  private static func readPages(_ count: Int, of tickets: TernRecords<Ticket>) async throws -> Int {
+    for _ in 0..<count {
+      let newest: TernSelection<Ticket> = tickets.where(\.owner == "user-7").order(by: \.opened, .descending)
+      if try await newest.page(10).count != 10 { fail("a page is incomplete") }
+    }
+    return count
+  }
+
   /// The elapsed time for each operation of all threads together.
   ///
   /// - Parameter period: every so many operations, one is a set
-  private static func nanoseconds(_ node: Node, threads: Int, _ period: Int) -> Double {
+  private static func nanoseconds(_ data: StandaloneKeyspace, threads: Int, _ period: Int) -> Double {
     let began: DispatchTime = .now()
-    run(threads: threads) { work(node, count: operations / threads, period) {} }
+    run(threads: threads) { work(data, count: operations / threads, period) {} }
     return Double(DispatchTime.now().uptimeNanoseconds - began.uptimeNanoseconds) / Double(operations)
   }
 
   /// The microseconds that one operation in 10 000 exceeds. It has runs of its own, since reading the clock takes as
   /// long as a get.
-  private static func tail(_ node: Node, threads: Int, _ period: Int) -> Double {
+  private static func tail(_ data: StandaloneKeyspace, threads: Int, _ period: Int) -> Double {
     let slow: Mutex<[UInt64]> = Mutex([])
     run(threads: threads) {
       var own: [UInt64] = []
       var last: UInt64?
-      work(node, count: operations / threads, period) {
+      work(data, count: operations / threads, period) {
         let now: UInt64 = DispatchTime.now().uptimeNanoseconds
         if let last, now - last > 1000 { own.append(now - last) }
         last = now
@@ -121,7 +124,7 @@ enum ThreadBenchmarks {
   }
 
   @inline(__always)
-  private static func work(_ node: Node, count: Int, _ period: Int, afterEach: () -> Void) {
+  private static func work(_ data: StandaloneKeyspace, count: Int, _ period: Int, afterEach: () -> Void) {
     // Its own copies, since threads that share an array also share its reference count.
     let keys: [[UInt8]] = NodeBenchmarks.keys.map { $0.map(\.self) }
     let value: [UInt8] = NodeBenchmarks.value.map(\.self)
@@ -131,9 +134,9 @@ enum ThreadBenchmarks {
         for key in keys {
           untilSet -= 1
           if untilSet == 0 {
-            try node.set(key, value)
+            try data.set(key, value)
             untilSet = period
-          } else if try node.withBytes(at: key, \.count) != value.count {
+          } else if try data.withBytes(at: key, \.count) != value.count {
             fail("a get has not found its value")
           }
           afterEach()

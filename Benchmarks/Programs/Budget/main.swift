@@ -23,7 +23,8 @@ import TernMicro
 @inline(never)
 func measuredRegion(_ run: () -> Int) -> Int { run() }
 
-let all = MicroBenchmark.all + NodeBenchmarks.all + RecordBenchmarks.all + DictionaryBenchmarks.all
+let all: [MicroBenchmark] =
+  MicroBenchmark.all + NodeBenchmarks.all + StoreBenchmarks.all + RecordBenchmarks.all + DictionaryBenchmarks.all
 let named = Dictionary(uniqueKeysWithValues: all.map { ($0.name, $0) })
 guard CommandLine.arguments.count > 1 else {
   for benchmark in all { print("\(benchmark.operations)\t\(benchmark.name)") }
@@ -42,7 +43,7 @@ if CommandLine.arguments[1] == "--lists" {
 let isTimed = CommandLine.arguments[1] == "--time"
 if isTimed { print("   least   median  nanoseconds an operation") }
 var names = Array(CommandLine.arguments.dropFirst(isTimed ? 2 : 1))
-if names.isEmpty { names = (NodeBenchmarks.all + DictionaryBenchmarks.all).map(\.name) }
+if names.isEmpty { names = (NodeBenchmarks.all + StoreBenchmarks.all + DictionaryBenchmarks.all).map(\.name) }
 for name in names {
   guard let benchmark = named[name] else { fail("there is no micro-benchmark '\(name)'") }
   let prepared = benchmark.prepare()

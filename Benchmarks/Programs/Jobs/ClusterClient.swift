@@ -7,7 +7,7 @@ enum ClusterClient {
   static func measure(_ arguments: [String]) async throws {
     let count = arguments.count > 1 ? Int(arguments[1]) ?? 100_000 : 100_000
     let tasks = max(1, arguments.count > 2 ? Int(arguments[2]) ?? 50 : 50)
-    let store = try await RedisClusterKeyspace([arguments.first ?? "127.0.0.1:6379"])
+    let store = try await RedisClusterKeyspace([arguments.first ?? "127.0.0.1:6379"]).keyspace
     try await run("set", count, tasks) { try await store.set("key:\($0 % 100_000)", "abc") }
     try await run("get", count, tasks) { _ = try await store.get("key:\($0 % 100_000)", as: String.self) }
   }

@@ -21,14 +21,13 @@ struct ClusterRecords {
 
   private static let owners: Int = 10_000
 
-  private let store: RedisClusterKeyspace
-  private let tickets: RecordCollection<Ticket>
+  private let tickets: TernRecords<Ticket>
   private let reviews: JobQueue<Review>
   /// Some of the tickets.
   private var known: [Ticket] = []
 
   static func serve(_ address: String) async throws {
-    var records: ClusterRecords = ClusterRecords(try await RedisClusterKeyspace([address]))
+    var records: ClusterRecords = ClusterRecords(try await RedisClusterKeyspace([address]).keyspace)
     while let words: [Substring] = readLine()?.split(separator: " "), let count: Int = words.last.flatMap({ Int($0) }) {
       let answer: String =
         words[0] == "move" ? try await records.move(count, to: address) : try await records.measure(words[0], count)
@@ -36,9 +35,8 @@ struct ClusterRecords {
     }
   }
 
-  private init(_ store: RedisClusterKeyspace) {
-    self.store = store
-    tickets = store.collection(Ticket.self)
+  private init(_ store: TernKeyspace) {
+    tickets = store.records(Ticket.self)
     reviews = Services(store).jobs(Review.self)
   }
 
@@ -48,11 +46,14 @@ struct ClusterRecords {
 
   private mutating func move(_ count: Int, to address: String) async throws -> String {
     let node: Node = try Node()
-    _ = node.collection(Ticket.self)
+    let store: TernKeyspace = node.keyspace
+    _ = store.records(Ticket.self)
     try node.start()
     defer { node.stop() }
     for number in 0..<count {
-      let ticket: Ticket = try await node.transaction { try $0.insert(Ticket.self) { Self.ticket($0, number: number) } }
+      let ticket: Ticket = try await store.transaction {
+        try $0.insert(Ticket.self) { Self.ticket($0, number: number) }
+      }
       if number % max(1, count / 5000) == number / 5000 % max(1, count / 5000) { known.append(ticket) }
     }
     let began: ContinuousClock.Instant = .now
@@ -75,18 +76,18 @@ struct ClusterRecords {
   }
 
   private func run(_ name: Substring, _ ticket: Ticket) async throws {
-    let later: RecordSelection<Ticket> = tickets.where(\.opened >= ticket.opened).order(by: \.opened)
+    let later: TernSelection<Ticket> = tickets.where(\.opened >= ticket.opened).order(by: \.opened)
     switch name {
     case "insert": try await tickets.insert { Self.ticket($0, number: ticket.opened) }
     case "upsert":
       try await tickets.upsert(
         Ticket(id: ticket.id, owner: ticket.owner, state: .random(in: 0..<5), opened: ticket.opened))
     case "update": try await tickets.update(ticket.id) { $0.state += 1 }
-    case "get": _ = try await tickets.get(ticket.id, .leader)
+    case "get": _ = try await tickets.get(ticket.id)
     case "own-page":
-      _ = try await tickets.where(\.owner == ticket.owner).order(by: \.opened, .descending).page(10, .leader)
-    case "page": _ = try await later.page(20, .leader)
-    case "count": _ = try await later.count(.leader)
+      _ = try await tickets.where(\.owner == ticket.owner).order(by: \.opened, .descending).page(10)
+    case "page": _ = try await later.page(20)
+    case "count": _ = try await later.count()
     case "enqueue": try await reviews.enqueue(Review(owner: ticket.owner))
     default: throw TernError(.other, "there is no operation '\(name)'")
     }

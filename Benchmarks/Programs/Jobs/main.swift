@@ -40,8 +40,9 @@ let waiting = CommandLine.arguments.count > 2 ? Int(CommandLine.arguments[2]) ??
 let directory = FileManager.default.temporaryDirectory.appendingPathComponent("tern-jobs-\(getpid())").path
 let node = try Node(configuration: .init(directory: directory, persistence: .appendOnly(.everySecond)))
 try node.start()
-node.register(Rest.self)
-let services = Services(node)
+let store = node.keyspace
+store.register(Rest.self)
+let services = Services(store)
 let jobs = services.jobs(Work.self)
 let clock = ContinuousClock()
 
@@ -50,7 +51,7 @@ func report(_ name: String, _ count: Int, _ time: Duration) {
 }
 
 for first in stride(from: 0, to: waiting, by: 1000) {
-  try node.run(Rest(first: first, count: min(1000, waiting - first)))
+  try await store.run(Rest(first: first, count: min(1000, waiting - first)))
 }
 
 let enqueuing = try await clock.measure {
@@ -81,12 +82,13 @@ let locking = try await clock.measure {
 }
 report("locked", count / 10, locking)
 
+let data = try node.standalone()
 let plain = try clock.measure {
   for _ in 0..<count {
-    try node.write { db in
+    try data.write { db in
       _ = try db.run(TakeLock(lock: "plain", owner: "a", lease: 1000))
     }
-    try node.write { db in
+    try data.write { db in
       _ = try db.run(FreeLock(lock: "plain", owner: "a"))
     }
   }

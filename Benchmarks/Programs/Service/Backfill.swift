@@ -6,7 +6,7 @@ import Tern
 ///     < backfill TASKS PAUSE_MS         the same, while this instance changes an indexed field of every record
 ///     < export                          reads all records, and checks that the backfill has changed each one once
 struct Backfill<Item: IndexedTicket>: Sendable {
-  let tickets: RecordCollection<Item>
+  let tickets: TernRecords<Item>
   let store: CheckedStore<EmbeddedStore<Item>>
 
   /// nil for other orders.
@@ -37,7 +37,7 @@ struct Backfill<Item: IndexedTicket>: Sendable {
 
   private func export() async throws -> Answer {
     var count: Int = 0
-    for try await ticket in tickets.stream(.leader) {
+    for try await ticket in tickets.stream() {
       let changes: Int = ticket.opened - Item(id: ticket.id, owner: "").opened
       guard changes == 1 else { throw Failure(reason: "the backfill has changed ticket \(ticket.id) \(changes) times") }
       count += 1

@@ -5,13 +5,14 @@ import TernServices
 enum EmbeddedCall: String {
   case closure, session, limiter, miss
 
-  func measure<Item: IndexedTicket>(_ run: TimedRun, of type: Item.Type, node: Node, services: Services) async throws
+  func measure<Item: IndexedTicket>(_ run: TimedRun, of type: Item.Type, store: TernKeyspace, services: Services)
+    async throws
     -> Answer
   {
     let body: @Sendable (_ random: Int) async throws -> Void
     switch self {
     case .closure:
-      body = { random in _ = try await node.read(.leader) { try $0.get(Item.self, id: 1 + random % Mix.recordCount) } }
+      body = { random in _ = try await store.read { try $0.get(Item.self, id: 1 + random % Mix.recordCount) } }
     case .session:
       let sessions = services.sessions("visitors", of: Wallet.self)
       let token: String = try await sessions.begin(Wallet(id: 1))

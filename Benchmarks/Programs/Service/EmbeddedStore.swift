@@ -5,13 +5,13 @@ protocol IndexedTicket: ServiceTicket, Record where ID == Int {
   var opened: Int { get set }
 
   /// Each type has its own, since a query needs key paths to stored properties.
-  static func newest(of owner: String, in tickets: RecordCollection<Self>) -> RecordSelection<Self>
+  static func newest(of owner: String, in tickets: TernRecords<Self>) -> TernSelection<Self>
 }
 
 extension Ticket: IndexedTicket {
   static let indexes: [RecordIndex<Self>] = [index(\.owner, \.opened)]
 
-  static func newest(of owner: String, in tickets: RecordCollection<Self>) -> RecordSelection<Self> {
+  static func newest(of owner: String, in tickets: TernRecords<Self>) -> TernSelection<Self> {
     tickets.where(\.owner == owner).order(by: \.opened, .descending)
   }
 }
@@ -19,7 +19,7 @@ extension Ticket: IndexedTicket {
 extension RichTicket: IndexedTicket {
   static let indexes: [RecordIndex<Self>] = [index(\.owner, \.opened)]
 
-  static func newest(of owner: String, in tickets: RecordCollection<Self>) -> RecordSelection<Self> {
+  static func newest(of owner: String, in tickets: TernRecords<Self>) -> TernSelection<Self> {
     tickets.where(\.owner == owner).order(by: \.opened, .descending)
   }
 }
@@ -59,32 +59,31 @@ struct WriteProcedures<Item: IndexedTicket> {
 }
 
 final class EmbeddedStore<Item: IndexedTicket>: TicketStore {
-  private let node: Node
-  let tickets: RecordCollection<Item>
-  private let wallets: RecordCollection<Wallet>
-  private let ledger: RecordCollection<LedgerRow>
+  private let store: TernKeyspace
+  let tickets: TernRecords<Item>
+  private let wallets: TernRecords<Wallet>
+  private let ledger: TernRecords<LedgerRow>
   private let notices: JobQueue<PaymentNotice>
-  private let isLinearizable: Bool
+  /// The same records as `tickets`, with the consistency of the measured reads.
+  private let readTickets: TernRecords<Item>
   /// nil if the program decides.
   private let procedures: WriteProcedures<Item>?
 
-  init(node: Node, services: Services, isLinearizable: Bool = true, procedures: WriteProcedures<Item>? = nil) {
-    self.node = node
+  init(store: TernKeyspace, services: Services, isLinearizable: Bool = true, procedures: WriteProcedures<Item>? = nil) {
+    self.store = store
     self.procedures = procedures
-    self.isLinearizable = isLinearizable
-    tickets = node.collection(Item.self)
-    wallets = node.collection(Wallet.self)
-    ledger = node.collection(LedgerRow.self)
+    tickets = store.records(Item.self)
+    readTickets = tickets.with(consistency: isLinearizable ? .leader : .local)
+    wallets = store.records(Wallet.self)
+    ledger = store.records(LedgerRow.self)
     notices = services.jobs(PaymentNotice.self)
   }
 
-  func get(_ id: Int) async throws -> Item? {
-    isLinearizable ? try await tickets.get(id, .leader) : try tickets.get(id)
-  }
+  func get(_ id: Int) async throws -> Item? { try await readTickets.get(id) }
 
   func page(of owner: String, size: Int) async throws -> [Item] {
-    let newest: RecordSelection<Item> = Item.newest(of: owner, in: tickets)
-    return Array(isLinearizable ? try await newest.page(size, .leader) : try newest.page(size))
+    let newest: TernSelection<Item> = Item.newest(of: owner, in: readTickets)
+    return Array(try await newest.page(size))
   }
 
   func insert(for owner: String) async throws -> Int {
@@ -99,11 +98,11 @@ final class EmbeddedStore<Item: IndexedTicket>: TicketStore {
 
   func transfer(_ amount: Int, from payer: Int, to payee: Int) async throws {
     if let procedures { return try await procedures.transfer(amount, payer, payee) }
-    try await node.transaction { db in try db.transfer(amount, from: payer, to: payee) }
+    try await store.transaction { db in try db.transfer(amount, from: payer, to: payee) }
   }
 
   func load(_ new: [Item]) async throws {
-    let ids: [Int] = try await node.transaction { db in
+    let ids: [Int] = try await store.transaction { db in
       try new.map { ticket in try db.insert(Item.self) { Item(id: $0, owner: ticket.owner) }.id }
     }
     guard ids == new.map(\.id) else {
@@ -112,14 +111,14 @@ final class EmbeddedStore<Item: IndexedTicket>: TicketStore {
   }
 
   func load(_ new: [Wallet]) async throws {
-    try await node.transaction { db in for wallet in new { try db.insert(wallet) } }
+    try await store.transaction { db in for wallet in new { try db.insert(wallet) } }
   }
 
   func inventory() async throws -> Inventory {
     var edits: [Int?] = []
-    for ids in batches(upTo: Mix.recordCount) { edits += try await tickets.get(Array(ids), .leader).map { $0?.edits } }
+    for ids in batches(upTo: Mix.recordCount) { edits += try await tickets.get(Array(ids)).map { $0?.edits } }
     return try await Inventory(
-      edits: edits, balances: wallets.get(Array(1...Wallet.count), .leader).map { $0?.balance },
-      ticketCount: tickets.count(.leader), rowCount: ledger.count(.leader), jobCount: notices.counts().waiting)
+      edits: edits, balances: wallets.get(Array(1...Wallet.count)).map { $0?.balance },
+      ticketCount: tickets.count(), rowCount: ledger.count(), jobCount: notices.counts().waiting)
   }
 }

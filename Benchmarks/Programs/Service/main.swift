@@ -21,18 +21,18 @@ func serveEmbedded<Item: IndexedTicket>(_ type: Item.Type, file: String?) throws
   var configuration: Node.Configuration = Node.Configuration()
   configuration.file = file
   let node: Node = try Node(configuration: configuration)
-  let services: Services = Services(node)
+  let services: Services = Services(node.keyspace)
   let procedures = WriteProcedures<Item>(in: node.keyspace)
-  let linearizable: EmbeddedStore<Item> = EmbeddedStore(node: node, services: services)
+  let linearizable: EmbeddedStore<Item> = EmbeddedStore(store: node.keyspace, services: services)
   try node.start()
   defer { node.stop() }
   try serve { _, style in
     EmbeddedStore<Item>(
-      node: node, services: services, isLinearizable: style.isLinearizable,
+      store: node.keyspace, services: services, isLinearizable: style.isLinearizable,
       procedures: style.decider == .store ? procedures : nil)
   } ownOrders: { order, tally in
     if let run = TimedRun(order, tally: tally), let call = EmbeddedCall(rawValue: run.name) {
-      return try await call.measure(run, of: Item.self, node: node, services: services)
+      return try await call.measure(run, of: Item.self, store: node.keyspace, services: services)
     }
     let store = CheckedStore(store: linearizable, tally: tally, isLinearizable: true)
     return try await Backfill(tickets: linearizable.tickets, store: store).answer(order)

@@ -1,7 +1,7 @@
 import Foundation
 import Tern
 
-// A member of a quorum whose own tasks write through `node.leader`, for Benchmarks/Scripts/durable.py.
+// A member of a quorum whose own tasks write through `node.keyspace`, for Benchmarks/Scripts/durable.py.
 //
 //   tern-writer REDIS_CONF
 //   < TASKS SECONDS VALUE_BYTES INSERTS      a line of standard input;
@@ -14,7 +14,7 @@ struct Ticket: Record {
 }
 
 /// The time of each write. The first half second is not counted.
-func write(to node: Node, _ tickets: RecordCollection<Ticket>?, seconds: Double, valueBytes: Int) async throws
+func write(to store: TernKeyspace, _ tickets: TernRecords<Ticket>?, seconds: Double, valueBytes: Int) async throws
   -> [Duration]
 {
   let title: String = String(repeating: "x", count: valueBytes)
@@ -28,7 +28,7 @@ func write(to node: Node, _ tickets: RecordCollection<Ticket>?, seconds: Double,
     if let tickets {
       try await tickets.insert { Ticket(id: $0, owner: key, title: title) }
     } else {
-      try await node.leader.set("key:\(key)", value)
+      try await store.set("key:\(key)", value)
     }
     let done: ContinuousClock.Instant = .now
     if done >= begin + .seconds(seconds) { return times }
@@ -39,13 +39,13 @@ func write(to node: Node, _ tickets: RecordCollection<Ticket>?, seconds: Double,
 var configuration: Node.Configuration = Node.Configuration()
 configuration.file = CommandLine.arguments.dropFirst().first
 let node: Node = try Node(configuration: configuration)
-let tickets: RecordCollection<Ticket> = node.collection(Ticket.self)
+let tickets: TernRecords<Ticket> = node.keyspace.records(Ticket.self)
 try node.start()
 while let order: [Double] = readLine()?.split(separator: " ").compactMap({ Double($0) }), order.count == 4 {
   let times: [Duration] = try await withThrowingTaskGroup(of: [Duration].self) { group in
     for _ in 0..<Int(order[0]) {
       group.addTask {
-        try await write(to: node, order[3] == 1 ? tickets : nil, seconds: order[1], valueBytes: Int(order[2]))
+        try await write(to: node.keyspace, order[3] == 1 ? tickets : nil, seconds: order[1], valueBytes: Int(order[2]))
       }
     }
     var all: [Duration] = []

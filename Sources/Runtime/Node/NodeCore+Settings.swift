@@ -80,6 +80,7 @@ extension NodeCore {
     let role = isReplica ? "slave" : "master"
     if engine.settings.role != role {
       engine.settings.role = role
+      ties.update(from: self)
       applyMemoryLimit()
     }
     let address = upstream.primary

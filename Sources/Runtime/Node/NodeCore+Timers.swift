@@ -99,6 +99,7 @@ extension NodeCore {
       rewriteAOFIfDue()
       advanceChecks()
     }
+    ties.update(from: self)
     advanceComparison()
     advanceRejoining()
     if let quorum { syncs.rejoining.checkpoints.tick(self, quorum) }

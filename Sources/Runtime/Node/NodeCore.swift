@@ -59,6 +59,7 @@ package final class NodeCore {
   @exclusivity(unchecked) var data: DataState<StagedLoad> = .complete(.matching) { didSet { updateLoadingGate() } }
   package internal(set) var aof = AOFState()
   let checks: Checks
+  let ties: ClusterTies = ClusterTies()
   @exclusivity(unchecked) package var backup: BackupJournal = BackupJournal()
 
   // Reasons to wait, each with its deadline in NodeCore+Timers.swift.

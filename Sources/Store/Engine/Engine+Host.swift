@@ -51,7 +51,7 @@ extension Engine {
     if let session = hostTransaction.session { return session }
     let session = Session(id: 0, address: "in-process", localAddress: "", now: now)
     session.reply.isRESP3 = true
-    // The program may read a follower's data; `node.leader` checks the leadership itself.
+    // The program may read a follower's data; `TernKeyspace` checks the leadership itself.
     session.isAsynchronous = true
     hostTransaction.session = session
     return session

@@ -1,4 +1,4 @@
-/// Explains the options of typed commands, for the comments of their generated enum cases and properties. The command
+/// Explains the options of typed commands, for the comments of their generated members. The command
 /// table has only the syntax of an option, such as `NX`, which does not tell a user what the option does.
 enum OptionMeanings {
   /// Returns a sentence that explains an option, or nil if there is none for the option.
@@ -110,6 +110,10 @@ enum OptionMeanings {
     "[OVERFLOW <WRAP | SAT | FAIL>] <SET encoding offset value | INCRBY encoding offset increment>":
       "Writes an integer, or adds to it.",
     "AND": "Sets the bits that are set in all sources.",
+    "DIFF": "Sets the bits that are set in the first source, and in no other.",
+    "DIFF1": "Sets the bits that are set in another source, but not in the first.",
+    "ANDOR": "Sets the bits that are set in the first source, and in at least one other.",
+    "ONE": "Sets the bits that are set in exactly one source.",
     "OR": "Sets the bits that are set in any source.",
     "XOR": "Sets the bits that are set in an odd number of sources.",
     "NOT": "Inverts the bits of a single source.",
@@ -127,6 +131,9 @@ enum OptionMeanings {
     "count": "The maximum number of results to return.",
     "ASC": "Sorts the results in ascending order.",
     "DESC": "Sorts the results in descending order.",
+    "BYPOLYGON num-vertices longitude latitude …": "Searches within a polygon. It takes no `from`.",
+    "IDMPAUTO pid": "Skips the entry if this producer has recently added the same content.",
+    "IDMP pid iid": "Skips the entry if this producer has recently added one with the same idempotency id.",
     "SUM": "Gives each member the sum of its scores.",
     "MIN": "Gives each member the lowest of its scores.",
     "MAX": "Gives each member the highest of its scores.",

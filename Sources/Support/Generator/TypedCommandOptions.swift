@@ -1,7 +1,6 @@
 import TernEngine
 
-/// The parameters of typed commands, the expressions that encode them, and the enums and structures that some of them
-/// need.
+/// The parameters of typed commands, the expressions that encode them, and the types that some of them need.
 struct TypedCommandOptions {
   struct Parameter {
     /// Without backticks.
@@ -56,7 +55,7 @@ struct TypedCommandOptions {
     var used: [String: Int] = [:]
     for (i, var argument) in arguments.enumerated() {
       let word = argument.token.flatMap { "\($0)".isEmpty ? nil : "\"\($0)\"" }
-      if ["numkeys", "numfields", "numids"].contains("\(argument.name)"), i + 1 < arguments.count,
+      if TypedCommandWriter.counts.contains("\(argument.name)"), i + 1 < arguments.count,
         arguments[i + 1].isMultiple
       {
         let counted = Self.escaped(TypedCommandWriter.label(arguments[i + 1], namespace))
@@ -103,7 +102,7 @@ struct TypedCommandOptions {
     case .double: return "Double"
     case .unixTime: return "Date"
     case .pureToken: return "Bool"
-    case .oneOf(let options): return prefix + keep(nameOfType(argument), definition(ofEnum: options))
+    case .oneOf(let options): return prefix + keep(nameOfType(argument), definition(ofChoice: options))
     case .block(let parts): return prefix + keep(nameOfType(argument), definition(ofStruct: parts))
     }
   }
@@ -130,7 +129,8 @@ struct TypedCommandOptions {
   // MARK: definitions
 
   private func nameOfType(_ argument: CommandArgument) -> String {
-    TypedCommandWriter.capitalized(TypedCommandWriter.label(argument, namespace, plural: false))
+    if "\(argument.name)" == "vertex" { return "Vertex" }
+    return TypedCommandWriter.capitalized(TypedCommandWriter.label(argument, namespace, plural: false))
   }
 
   /// Adds a definition under an unused name, and returns the name. `@@` in the definition stands for the name.
@@ -146,39 +146,53 @@ struct TypedCommandOptions {
     return candidate
   }
 
-  private mutating func definition(ofEnum options: [CommandArgument]) -> String {
+  /// A structure with static members, because a new case of a public enum would break programs.
+  private mutating func definition(ofChoice options: [CommandArgument]) -> String {
     let choices: String = options.map(TypedCommandWriter.syntax).joined(separator: " | ")
-    let head = "  /// A choice between these options of `\(commandName)`: `\(choices)`.\n  public enum @@: "
-    if options.allSatisfy(\.isWord) {
-      let cases = options.map { option in
-        let word = option.token.map { "\($0)" } ?? ""
-        let label: String = Self.escaped(TypedCommandWriter.label(option, namespace))
-        return "\(comment(forOption: word))\n    case \(label) = \"\(word)\"\n"
-      }
-      return head + "String, KeyspaceRequestWord, Hashable, Sendable {\n\(cases.joined())  }"
+    let head: String = "  /// A choice between these options of `\(commandName)`: `\(choices)`.\n  public struct @@: "
+    return head + (options.allSatisfy(\.isWord) ? body(ofWords: options) : body(ofOptionsWithValues: options))
+  }
+
+  private func body(ofWords options: [CommandArgument]) -> String {
+    let members: [String] = options.map { option in
+      let word: String = option.token.map { "\($0)" } ?? ""
+      let label: String = Self.escaped(TypedCommandWriter.label(option, namespace))
+      return "\(comment(forOption: word))\n    public static let \(label) = Self(word: \"\(word)\")\n"
     }
+    return "KeyspaceRequestWord, Hashable, Sendable {\n    package let word: String\n\(members.joined())  }"
+  }
+
+  private mutating func body(ofOptionsWithValues options: [CommandArgument]) -> String {
     var cases: [String] = []
+    var members: [String] = []
     var branches: [String] = []
     for option in options {
-      let label = Self.escaped(TypedCommandWriter.label(option, namespace))
-      cases.append(comment(forOption: TypedCommandWriter.syntax(option)))
+      let label: String = Self.escaped(TypedCommandWriter.label(option, namespace))
+      members.append(comment(forOption: TypedCommandWriter.syntax(option)))
       if option.isWord {
-        cases.append("    case \(label)")
+        cases.append(label)
+        members.append("    public static let \(label) = Self(choice: .\(label))")
         branches.append("      case .\(label): request.word(\"\(option.token.map { "\($0)" } ?? "")\")")
         continue
       }
-      let type = local(type(of: option) ?? "Bytes")
-      cases.append("    case \(label)(\(option.isMultiple ? "[\(type)]" : type))")
+      let element: String = local(type(of: option) ?? "Bytes")
+      let type: String = option.isMultiple ? "[\(element)]" : element
+      cases.append("\(label)(\(type))")
+      members.append("    public static func \(label)(_ value: \(type)) -> Self { Self(choice: .\(label)(value)) }")
       var plain = option
       plain.isOptional = false
       branches.append("      case .\(label)(let value): request\(Self.encoding(plain, "value"))")
     }
-    return head + """
+    return """
       KeyspaceRequestPart, Hashable, Sendable {
-      \(cases.joined(separator: "\n"))
+          private enum Choice: Hashable {
+      \(cases.map { "      case " + $0 }.joined(separator: "\n"))
+          }
+          private let choice: Choice
+      \(members.joined(separator: "\n"))
 
           package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
-            switch self {
+            switch choice {
       \(branches.joined(separator: "\n"))
             }
           }
@@ -211,7 +225,7 @@ struct TypedCommandOptions {
     return lines.joined(separator: "\n")
   }
 
-  /// The documentation comment of an enum case or a property: the option's meaning, and its syntax in Redis.
+  /// The documentation comment of a static member or a property: the option's meaning, and its syntax in Redis.
   private func comment(forOption syntax: String) -> String {
     guard let meaning: String = OptionMeanings.meaning(of: syntax, in: commandName) else {
       return "    /// The option `\(syntax)` of `\(commandName)`."

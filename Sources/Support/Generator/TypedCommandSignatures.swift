@@ -100,5 +100,8 @@ enum TypedCommandSignatures {
 
   /// Where our table, which has Redis's names, names an argument otherwise than valkey-swift: by its name and token; by
   /// the command and its name; by its name, with `()` for an enum or a structure; by its name alone.
-  static let labels = ["HSETEX condition": "fieldsCondition", "HSETEX data": "fieldsData", "get-block": "getBlock"]
+  static let labels: [String: String] = [
+    "HSETEX condition": "fieldsCondition", "HSETEX data": "fieldsData", "get-block": "getBlock",
+    "pid IDMPAUTO": "auto", "idmp-with-ids IDMP": "ids", "vertex": "vertices",
+  ]
 }

@@ -1,24 +1,37 @@
 import TernEngine
 
 /// The Swift source of one group of typed commands. Each command is encoded once, as a `KeyspaceCommand`. The methods
-/// of a keyspace, a node and the leader run that value.
+/// of `TernKeyspace` and the synchronous ones run that value.
 struct TypedCommandSource {
+  struct Signature {
+    let name: String
+    let parameters: [TypedCommandOptions.Parameter]
+    /// nil if the command returns nothing.
+    let result: String?
+    let isWrite: Bool
+
+    /// The plain `GET` must lose against the overload that decodes the value of a `Key`.
+    var rank: String { name == "get" ? "@_disfavoredOverload " : "" }
+    var attributes: String { rank + (result != nil && isWrite ? "@discardableResult " : "") }
+    var returned: String { result.map { " -> \($0)" } ?? "" }
+    var declaration: String { "func \(name)(\(parameters.map(\.declaration).joined(separator: ", ")))" }
+    /// The expression that makes the `KeyspaceCommand`.
+    var command: String { ".\(name)(\(parameters.map(\.passed).joined(separator: ", ")))" }
+    /// As in `zcount(_:min:max:)`.
+    var labelled: String { "\(name)(\(parameters.map(\.label).joined()))" }
+  }
+
   /// All methods with their labels, `zcount(_:min:max:)`.
   private(set) var signatures: [String] = []
 
-  private(set) var located = LocatedCommandSource()
   private(set) var keyspace: KeyspaceCommandSource = KeyspaceCommandSource()
 
   private var options = TypedCommandOptions()
   private var values: [String] = []
   private var reading: [String] = []
   private var writing: [String] = []
-  private var waiting: [String] = []
-  private var leading: [String] = []
-  private var waitingAnywhere: [String] = []
 
-  /// The source is that of another product than Tern. It has no overloads that note the call site, and cannot link to
-  /// Tern's documentation.
+  /// The source is that of another product than Tern. It cannot link to Tern's documentation.
   private let isOutside: Bool
 
   init(_ commands: [(fullName: String, spec: CommandSpec)], isOutside: Bool = false) {
@@ -30,8 +43,7 @@ struct TypedCommandSource {
     Self.file(
       (isOutside ? "\npublic import Tern\n" : "") + options.text,
       [
-        (Self.readers, reading, "\n\n"), (Self.writers, writing, "\n\n"), ("Node", waiting, "\n\n"),
-        (isOutside ? "KeyspaceLeading" : "Leader", leading, "\n"), ("KeyspaceLeading", waitingAnywhere, "\n"),
+        (Self.readers, reading, "\n\n"), (Self.writers, writing, "\n\n"),
         ("KeyspaceCommand", values, "\n"), ("TernKeyspace", isOutside ? keyspace.methods : [], "\n\n"),
       ])
   }
@@ -66,71 +78,39 @@ struct TypedCommandSource {
       .map { $0 == 0 ? $1 : TypedCommandWriter.capitalized($1) }.joined()
     let result = TypedCommandResult.of(fullName)
     let isWrite = spec.flags.isHostWrite
-    let discardable = result != .nothing && isWrite ? "@discardableResult " : ""
-    let returned = result.type.map { " -> \($0)" } ?? ""
     let name = ".init(\"\(parts[0])\")" + parts.dropFirst().map { ".word(\"\($0)\")" }.joined()
     let command: String = "`\(parts.joined(separator: " "))`"
     let summary: String = "\(spec.summary) This is the command \(command)."
     let waitingSummary: String = "\(summary) See <doc:Messages#Wait-for-elements>."
     let isAlwaysWaiting = TypedCommandWriter.waiting.contains(fullName)
-    // These have an overload that notes the call site. A command with one key can only meet another slot in a
-    // transaction.
-    let locatesValue: Bool = spec.usesKeys && !isOutside
-    let locatesMethods: Bool = spec.mayUseSeveralKeys && !isOutside
-    let marks: String = (locatesMethods ? "@_disfavoredOverload " : "") + discardable
 
     if !isAlwaysWaiting {
       let arguments = TypedCommandWriter.shaped(spec.arguments, fullName).filter { !$0.isBlock }
       let (parameters, encoding) = options.lower(arguments)
-      let list = parameters.map(\.declaration).joined(separator: ", ")
-      let call = ".\(function)(\(parameters.map(\.passed).joined(separator: ", ")))"
-      signatures.append("\(function)(\(parameters.map(\.label).joined()))")
+      let signature = Signature(name: function, parameters: parameters, result: result.type, isWrite: isWrite)
+      signatures.append(signature.labelled)
 
-      let method =
-        Array(Self.documentation(spec, fullName, waits: false).dropLast(isOutside ? 1 : 0))
-        + ["\(marks)public func \(function)(\(list)) throws(TernError)\(returned) { try run(\(call)) }"]
+      let head: String = "\(signature.attributes)public \(signature.declaration) throws(TernError)\(signature.returned)"
+      let method: [String] =
+        Array(Self.documentation(spec, fullName).dropLast(isOutside ? 1 : 0))
+        + ["\(head) { try run(\(signature.command)) }"]
       if isWrite { writing.append(Self.indented(method)) } else { reading.append(Self.indented(method)) }
 
-      leading.append(
-        Self.indented([
-          "/// \(summary)",
-          "\(marks)public func \(function)(\(list)) async throws\(returned) { try await run(\(call)) }",
-        ]))
       let conversion = result == .nothing ? "_ in" : result == .reply ? "$0" : "try $0\(result.conversion)"
       values.append(
         Self.indented([
           "/// \(summary)",
-          "\(locatesValue ? "@_disfavoredOverload " : "")public static func \(function)(\(list)) -> Self where Value "
-            + "== \(result.type ?? "Void") { Self(\(name)\(encoding)) { \(conversion) } }",
+          "\(signature.rank)public static \(signature.declaration) -> Self where Value == \(result.type ?? "Void") "
+            + "{ Self(\(name)\(encoding)) { \(conversion) } }",
         ]))
-      let signature = LocatedCommandSource.Signature(
-        name: function, parameters: parameters, result: result.type, isWrite: isWrite)
-      if locatesValue { located.addValue(signature) }
-      if locatesMethods { located.addMethods(signature) }
-      if locatesValue, !locatesMethods, isWrite { located.addNodeWrite(signature) }
       keyspace.add(signature, summary: summary)
     }
     if isAlwaysWaiting || TypedCommandWriter.optionallyWaiting.contains(fullName) {
       var arguments = TypedCommandWriter.shaped(spec.arguments, fullName)
       for i in arguments.indices where arguments[i].isBlock { arguments[i].isOptional = false }
       let (parameters, encoding) = options.lower(arguments)
-      signatures.append("\(function)(\(parameters.map(\.label).joined()))")
-      let list = parameters.map(\.declaration).joined(separator: ", ")
-      waiting.append(
-        Self.indented(
-          Self.documentation(spec, fullName, waits: true) + [
-            "\(marks)public func \(function)(\(list)) async throws\(returned) "
-              + "{ try await executeWaiting(\(name)\(encoding))\(result.conversion) }"
-          ]))
-      waitingAnywhere.append(
-        Self.indented([
-          "/// \(waitingSummary)",
-          "\(marks)public func \(function)(\(list)) async throws\(returned) "
-            + "{ try await executeWaiting(\(name)\(encoding))\(result.conversion) }",
-        ]))
-      let signature = LocatedCommandSource.Signature(
-        name: function, parameters: parameters, result: result.type, isWrite: isWrite)
-      if locatesMethods { located.addWaiting(signature, request: name + encoding, conversion: result.conversion) }
+      let signature = Signature(name: function, parameters: parameters, result: result.type, isWrite: isWrite)
+      signatures.append(signature.labelled)
       keyspace.addWaiting(signature, summary: waitingSummary, request: name + encoding, conversion: result.conversion)
     }
   }
@@ -139,7 +119,7 @@ struct TypedCommandSource {
 
   // MARK: documentation
 
-  private static func documentation(_ spec: CommandSpec, _ fullName: String, waits: Bool) -> [String] {
+  private static func documentation(_ spec: CommandSpec, _ fullName: String) -> [String] {
     var lines = ["/// \(spec.summary)", "///"]
     let origin = fullName == "delifeq" ? "Valkey" : spec.group.moduleName.map { "Redis's module \($0)" } ?? "Redis"
     lines.append(
@@ -151,9 +131,8 @@ struct TypedCommandSource {
     if let deprecated = spec.deprecated {
       lines.append("/// Deprecated since \(deprecated.since), and replaced by \(deprecated.replacedBy).")
     }
-    var own =
+    let own: String =
       errors[fullName] ?? (isOfType(spec) ? "``TernError/Code/wrongType`` if a key holds another kind of value" : "")
-    if waits { own += (own.isEmpty ? "" : "; ") + "`CancellationError`" }
     lines.append("/// - Throws: \(own.isEmpty ? "a ``TernError``" : own); see <doc:TypedCommands#Errors>.")
     return lines
   }
@@ -184,14 +163,4 @@ struct TypedCommandSource {
 extension CommandArgument {
   /// `BLOCK milliseconds`.
   fileprivate var isBlock: Bool { token.map { "\($0)" } == "BLOCK" }
-}
-
-extension CommandSpec {
-  /// Scripts can use keys that they do not declare.
-  fileprivate var usesKeys: Bool { flags.contains(.runsScript) || keys.contains { !$0.flags.contains(.notKey) } }
-
-  fileprivate var mayUseSeveralKeys: Bool {
-    if keys.count == 1, case .range(last: 0, _, _)? = keys.first?.find { return false }
-    return usesKeys
-  }
 }

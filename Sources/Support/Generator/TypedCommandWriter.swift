@@ -3,8 +3,8 @@ import TernEngine
 /// Chooses and names the commands in Sources/Tern/Commands/Typed. The names and labels are those of valkey-swift, so
 /// that code can move between a client and an embedded node. `TypedCommandSource` writes the files.
 enum TypedCommandWriter {
-  /// Commands that always wait are `async` methods of `Node`. Those that may wait are also methods of every keyspace,
-  /// without the option to.
+  /// Commands that always wait are `async` methods of `TernKeyspace`. Those that may wait are also synchronous
+  /// methods, without the option to.
   static let waiting: Set<String> = [
     "blpop", "brpop", "blmove", "blmpop", "brpoplpush", "bzpopmin", "bzpopmax", "bzmpop",
   ]
@@ -66,7 +66,6 @@ enum TypedCommandWriter {
     }
     return sources.map { ("Typed+\($0.file).swift", $0.source.text) }
       + sources.map { ("TernKeyspace+\($0.file).swift", $0.source.keyspace.text) }
-      + LocatedCommandSource.files(sources.map(\.source.located))
   }
 
   /// All methods with their labels, `zcount(_:min:max:)`.
@@ -104,26 +103,18 @@ enum TypedCommandWriter {
 
   // MARK: arguments
 
-  /// Options that came after their method, where another case of a public enum or another label would break programs,
-  /// and those that only select a part of the result.
-  private static let untyped: Set<String> = [
-    "bitop diff", "bitop diff1", "bitop andor", "bitop one", "zunion count", "zunionstore count", "zinter count",
-    "zinterstore count",
-    "geosearch polygon", "geosearchstore polygon", "hsetex key-condition", "xadd idmp", "bf.info single_value",
-  ]
-
-  private static func isUntyped(_ argument: CommandArgument, _ fullName: String) -> Bool {
-    untyped.contains("\(fullName) \(argument.name)")
-  }
+  /// The arguments that only state the length of the list that follows them.
+  static let counts: Set<String> = ["numkeys", "numfields", "numids", "num-vertices"]
 
   /// The arguments as valkey-swift groups them. Our table follows Redis's, which groups some differently.
   static func shaped(_ arguments: [CommandArgument], _ fullName: String) -> [CommandArgument] {
     if let own: [CommandArgument] = ModuleCommands.shaped(arguments, fullName) { return own }
     var shaped: [CommandArgument] = []
-    for var argument in arguments where !isUntyped(argument, fullName) {
-      if case .oneOf(let options) = argument.type {
-        argument.type = .oneOf(options.filter { !isUntyped($0, fullName) })
-      }
+    for var argument in arguments {
+      // It would only select a part of the result.
+      if fullName == "bf.info", "\(argument.name)" == "single_value" { continue }
+      // A polygon has no centre.
+      if fullName.hasPrefix("geosearch"), "\(argument.name)" == "from" { argument.isOptional = true }
       // Without arguments there is nothing to query.
       if ["geohash", "geopos", "pfmerge"].contains(fullName) { argument.isOptional = false }
       if case .block(let parts) = argument.type {
@@ -161,7 +152,7 @@ enum TypedCommandWriter {
   /// Whether a part of a block is a property. Fixed words and counts are not.
   static func isField(_ argument: CommandArgument) -> Bool {
     if case .pureToken = argument.type { return argument.isOptional }
-    return "\(argument.name)" != "numkeys" && "\(argument.name)" != "numfields"
+    return !counts.contains("\(argument.name)")
   }
 
   // MARK: names

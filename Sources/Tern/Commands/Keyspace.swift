@@ -1,8 +1,7 @@
 internal import TernEngine
 
-/// A type that offers the commands that read data. A ``Reader`` and a ``Writer`` offer them inside a closure. So do a
-/// ``Node``, which runs each command on its own, a ``Snapshot``, and the `SimulatedCluster` of the product
-/// `TernTesting`. Only this package adds conformances.
+/// A type that offers the commands that read data, as synchronous calls: a ``Reader`` or a ``Writer`` inside a closure,
+/// a ``Snapshot``, or a ``StandaloneKeyspace``. Only this package adds conformances.
 public protocol KeyspaceReading: ~Copyable {
   /// The coder that converts values of the program's own types to bytes and back, for a typed ``Key``.
   var coder: any ValueCoder { get }
@@ -10,11 +9,22 @@ public protocol KeyspaceReading: ~Copyable {
   /// Runs an encoded command, and returns its reply. All typed commands are built on this method.
   @_documentation(visibility: internal)
   func execute(_ request: KeyspaceRequest) throws(TernError) -> Reply
+
+  /// Reads plain bytes without encoding a command. Every overload of `get` is built on this method.
+  func _string<Value: KeyspaceValue>(at key: some KeyspaceBytes, as type: Value.Type) throws(TernError) -> Value?
 }
 
-/// A type that offers the commands that read and write data. A ``Writer`` offers them inside a closure. So do a
-/// ``Node``, which runs each command on its own, and the `SimulatedCluster` of the product `TernTesting`.
-public protocol KeyspaceWriting: KeyspaceReading, ~Copyable {}
+/// A type that offers the commands that read and write data, as synchronous calls: a ``Writer`` inside a closure, or a
+/// ``StandaloneKeyspace``.
+public protocol KeyspaceWriting: KeyspaceReading, ~Copyable {
+  /// Stores plain bytes without encoding a command. Every overload of `set` is built on this method.
+  func _setString(
+    _ value: some KeyspaceBytes, at key: some KeyspaceBytes, expiresIn lifetime: Duration?
+  ) throws(TernError)
+
+  /// Replaces a string by the result of `change` in one step, or removes it for nil. The key keeps its lifetime.
+  func _updateString(at key: Bytes, _ change: (Bytes?) throws -> Bytes?) throws
+}
 
 extension KeyspaceReading where Self: ~Copyable {
   /// Runs any command, given its name and arguments. Use it for a command that has no typed method yet:
@@ -22,7 +32,6 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// - Throws: the command's error reply. Commands about connections (`AUTH`, `SELECT`, `MULTI`, `SUBSCRIBE` …) fail
   ///   with ``TernError/Code/other``, as do commands that write where only reading is possible.
-  @_disfavoredOverload
   public func command(_ name: String, _ arguments: any KeyspaceBytes...) throws(TernError) -> Reply {
     try execute(KeyspaceRequest(name: name, arguments: arguments))
   }

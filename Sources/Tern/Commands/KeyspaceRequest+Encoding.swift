@@ -10,10 +10,16 @@ package protocol KeyspaceRequestPart {
 }
 
 /// An option that is one word.
-package protocol KeyspaceRequestWord: KeyspaceRequestPart, RawRepresentable where RawValue == String {}
+package protocol KeyspaceRequestWord: KeyspaceRequestPart {
+  var word: String { get }
+}
 
 extension KeyspaceRequestWord {
-  package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(rawValue) }
+  package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(word) }
+}
+
+extension KeyspaceRequestWord where Self: RawRepresentable<String> {
+  package var word: String { rawValue }
 }
 
 extension Bytes: KeyspaceRequestPart {}

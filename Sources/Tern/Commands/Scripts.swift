@@ -3,14 +3,13 @@ extension KeyspaceReading where Self: ~Copyable {
   /// Runs a Lua script that only reads.
   ///
   /// ```swift
-  /// let total = try node.read { db in
+  /// let total = try await store.read { db in
   ///   try db.eval("return redis.call('GET', KEYS[1]) + redis.call('GET', KEYS[2])", keys: ["a", "b"], as: Int.self)
   /// }
   /// ```
   ///
   /// - Throws: the error that the script raises; ``TernError/Code/notConvertible`` if the reply cannot be converted to
   ///   `Value`.
-  @_disfavoredOverload
   public func eval<Value: ReplyConvertible>(
     _ script: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [],
     as type: Value.Type = Reply.self
@@ -22,7 +21,6 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// - Throws: the error that the function raises; ``TernError/Code/notConvertible`` if the reply cannot be converted
   ///   to `Value`.
-  @_disfavoredOverload
   public func call<Value: ReplyConvertible>(
     function: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [],
     as type: Value.Type = Reply.self
@@ -35,14 +33,13 @@ extension KeyspaceWriting where Self: ~Copyable {
   /// Runs a Lua script as one transaction. Inside a closure, the script is part of the closure's transaction.
   ///
   /// ```swift
-  /// let stock = try node.eval(
+  /// let stock = try db.eval(
   ///   "return redis.call('DECRBY', KEYS[1], ARGV[1])", keys: ["stock:7"], args: [2], as: Int.self)
   /// ```
   ///
   /// - Throws: the error that the script raises. The script's earlier writes are kept, unless it runs in a closure and
   ///   that closure throws. ``TernError/Code/notConvertible`` if the reply cannot be converted to `Value`.
   @discardableResult
-  @_disfavoredOverload
   public func eval<Value: ReplyConvertible>(
     _ script: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [],
     as type: Value.Type = Reply.self
@@ -56,7 +53,6 @@ extension KeyspaceWriting where Self: ~Copyable {
   /// - Throws: the error that the function raises. The function's earlier writes are kept, unless it runs in a closure
   ///   and that closure throws. ``TernError/Code/notConvertible`` if the reply cannot be converted to `Value`.
   @discardableResult
-  @_disfavoredOverload
   public func call<Value: ReplyConvertible>(
     function: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [],
     as type: Value.Type = Reply.self
@@ -65,35 +61,8 @@ extension KeyspaceWriting where Self: ~Copyable {
   }
 }
 
-extension KeyspaceLeading {
-  /// Runs a Lua script on the leader, as one transaction.
-  ///
-  /// - Throws: the errors of ``run(_:)``, and the error that the script raises.
-  @discardableResult
-  @_disfavoredOverload
-  public nonisolated(nonsending) func eval<Value: ReplyConvertible>(
-    _ script: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [],
-    as type: Value.Type = Reply.self
-  ) async throws -> Value {
-    try await run(.eval(script, keys: keys, args: args))
-  }
-
-  /// Calls a function of a Lua library on the leader.
-  ///
-  /// - Throws: the errors of ``run(_:)``, and the error that the function raises.
-  @discardableResult
-  @_disfavoredOverload
-  public nonisolated(nonsending) func call<Value: ReplyConvertible>(
-    function: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [],
-    as type: Value.Type = Reply.self
-  ) async throws -> Value {
-    try await run(.call(function: function, keys: keys, args: args))
-  }
-}
-
 extension KeyspaceCommand where Value: ReplyConvertible {
   /// Returns a command that runs a Lua script (`EVAL`), and converts its reply to `Value`.
-  @_disfavoredOverload
   public static func eval(
     _ script: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [],
     as type: Value.Type = Value.self
@@ -102,7 +71,6 @@ extension KeyspaceCommand where Value: ReplyConvertible {
   }
 
   /// Returns a command that calls a function of a Lua library (`FCALL`), and converts its reply to `Value`.
-  @_disfavoredOverload
   public static func call(
     function: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [],
     as type: Value.Type = Value.self

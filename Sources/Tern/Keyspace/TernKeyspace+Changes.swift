@@ -9,9 +9,7 @@ extension TernKeyspace {
   /// - Throws: the errors of a read; ``TernError/Code/refused`` on a Redis Cluster.
   public func snapshot(fileID: StaticString = #fileID, line: UInt = #line) async throws -> Snapshot {
     callSite(at: CallSite(fileID, line), named: "snapshot")?.add(1, to: .calls)
-    if case .node(let leader, _) = backend {
-      leader.obstacles?.noteMissing("snapshots of the node", advice: "use a read closure")
-    }
+    obstacles?.noteMissing("snapshots of the node", advice: "use a read closure")
     return try await takeCommitted { host in
       try host.opening { core in
         (Snapshot(host, core.engine.takeSnapshot(), core.engine.snapshotContext), core.position)
@@ -20,9 +18,19 @@ extension TernKeyspace {
   }
 
   /// Returns a sequence of the changes of keys in all databases, in the order of the log, each exactly once. The
-  /// sequence begins after all writes that have returned, or at `position`. The sequence ends when the node stops. It
-  /// throws ``TernError/Code/tooOld`` if its consumer has fallen further behind than the log reaches (see
-  /// ``Node/changes(matching:from:values:)``). One task may use it at a time.
+  /// sequence begins after all writes that have returned, or at `position`. The sequence ends when the node stops. One
+  /// task may use it at a time; a second one gets ``TernError/Code/inUse``.
+  ///
+  /// The sequence reads ahead by 64 KB of the log, or to the end of the current transaction. A slow consumer simply
+  /// reads later. The node keeps the last ``Node/Configuration/changeLogBytes`` of the log in memory. A node with an
+  /// append-only file also keeps the log on disk, across restarts: the files that its persistence needs, and
+  /// `tern-repl-disk-backlog-size` more bytes. A consumer that falls further behind gets ``TernError/Code/tooOld``. It
+  /// gets the same error if a full sync replaces the node's data with those of another history. In both cases, start
+  /// again with ``snapshotWithChanges(matching:values:fileID:line:)``.
+  ///
+  /// A follower may not have reached the given position yet. It then waits for at most
+  /// ``Node/Configuration/leaderTimeout``, after which the sequence throws ``TernError/Code/stale``. Continue from the
+  /// same position later, or on another instance.
   ///
   /// The sequence includes the changes of Swift code and of Redis clients. On a replica, it also includes the changes
   /// that arrive from the primary.
@@ -34,6 +42,8 @@ extension TernKeyspace {
   ///   - pattern: a glob for keys, as in `KEYS`. Changes of whole databases are always delivered.
   ///   - position: a ``Change/position`` from any instance of the cluster, or nil to start now.
   ///   - values: adds the key's whole value before and after each change. It cannot be combined with a position.
+  ///     The feed then holds a snapshot and a copy of each key that changes, and runs each change a second time, so use
+  ///     it for small values and moderate rates.
   /// - Throws: the errors of a read; ``TernError/Code/tooOld``; ``TernError/Code/refused`` on a Redis Cluster.
   public nonisolated(nonsending) func changes(
     matching pattern: some KeyspaceBytes = "*", from position: ChangePosition? = nil, values: Bool = false,
@@ -71,13 +81,13 @@ extension TernKeyspace {
   private func takeCommitted<Value: Sendable>(
     _ take: (any FeedHost) throws -> (value: Value, position: HistoryPosition)
   ) async throws -> Value {
-    guard let host: any NodeLeading = backend.host else {
+    guard let host: any Instance = instance else {
       throw TernError(.refused, "a Redis Cluster has no common log, so it has neither snapshots nor change feeds")
     }
     guard database == 0 else {
       throw TernError(.noSuchDatabase, "snapshots and change feeds cover all databases, so take them from database 0")
     }
-    let instance: any RecordHost = host.recordHost
+    let instance: any RecordHost = host.recordHost(timeLimit: options.timeLimit)
     while true {
       try await instance.read(consistency) { _ in }
       let feedHost: any FeedHost = try host.feedHost

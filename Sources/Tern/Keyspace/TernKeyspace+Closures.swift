@@ -44,8 +44,23 @@ extension TernKeyspace {
   public nonisolated(nonsending) func transaction<Value>(
     fileID: StaticString = #fileID, line: UInt = #line, _ body: (borrowing Writer) throws -> Value
   ) async throws -> Value {
-    try checkOptions()
-    return try await backend.transaction(at: CallSite(fileID, line), body: body)
+    try await transaction(at: CallSite(fileID, line), body: body)
+  }
+
+  /// - Parameter isOnce: whether the closure is idempotent, because it returns its stored result if it was applied
+  ///   before
+  nonisolated(nonsending) func transaction<Value>(
+    at site: CallSite, isOnce: Bool = false, body: (borrowing Writer) throws -> Value
+  ) async throws -> Value {
+    if database != 0 { obstacles?.noteDatabase(database, of: .closure(site)) }
+    return try await route { instance in
+      try await instance.commitClosure(commitOptions(on: instance), at: site, body: body)
+    } there: { cluster in
+      let meter: CallMeter? = node?.meter(.transaction, at: site)
+      defer { meter?.end() }
+      if isOnce { return try await ClusterTransaction.performOnce(on: cluster, within: options.timeLimit, body) }
+      return try await ClusterTransaction.perform(on: cluster, within: options.timeLimit, body)
+    }
   }
 
   /// Runs a closure as one transaction, at most once for `id`, so that a client may repeat its request. Once it has
@@ -67,8 +82,18 @@ extension TernKeyspace {
     once id: some KeyspaceBytes, rememberedFor lifetime: Duration = .seconds(3600), fileID: StaticString = #fileID,
     line: UInt = #line, _ body: (borrowing Writer) throws -> Value
   ) async throws -> Value {
-    try checkOptions()
-    return try await leader.transaction(once: id, rememberedFor: lifetime, fileID: fileID, line: line, body)
+    let once = try OnceRecord(id, lifetime: lifetime, words: ["TRANSACTION"])
+    return try await transaction(at: CallSite(fileID, line), isOnce: true) { db in
+      var first: Value?
+      let answer: RESPValue = try once.answer(in: db) {
+        let value: Value = try body(db)
+        first = value
+        return try ExactForm.answer(value)
+      }
+      if let first { return first }
+      let subject: String = "the stored result of '\(once.id)' may come from a transaction with another result type"
+      return try CommandValue.output(Value.self, in: Reply(answer), of: subject)
+    }
   }
 
   /// Runs a closure without a result as one transaction, at most once for `id`. Once it has committed, a call with the
@@ -78,8 +103,10 @@ extension TernKeyspace {
     once id: some KeyspaceBytes, rememberedFor lifetime: Duration = .seconds(3600), fileID: StaticString = #fileID,
     line: UInt = #line, _ body: (borrowing Writer) throws -> Void
   ) async throws {
-    try checkOptions()
-    try await leader.transaction(once: id, rememberedFor: lifetime, fileID: fileID, line: line, body)
+    try await transaction(once: id, rememberedFor: lifetime, fileID: fileID, line: line) { db -> Bool in
+      try body(db)
+      return true
+    }
   }
 
   /// Runs a closure as one transaction, once for the cluster. The name is stored with the changes and never expires, so
@@ -95,8 +122,13 @@ extension TernKeyspace {
   public nonisolated(nonsending) func migrate(
     _ name: String, fileID: StaticString = #fileID, line: UInt = #line, _ body: (borrowing Writer) throws -> Void
   ) async throws -> Bool {
-    try checkOptions()
-    return try await leader.migrate(name, fileID: fileID, line: line, body)
+    let migration = MigrationKey(name: name, operation: "transaction")
+    return try await transaction(fileID: fileID, line: line) { db in
+      guard try migration.read(in: db.reader).map(migration.decode) == nil else { return false }
+      try body(db)
+      try migration.write(BatchMark(operation: migration.operation).finished, in: db)
+      return true
+    }
   }
 
   // MARK: reads
@@ -124,17 +156,18 @@ extension TernKeyspace {
     fileID: StaticString = #fileID, line: UInt = #line, _ body: (borrowing Reader) throws -> Value
   ) async throws -> Value {
     let site = CallSite(fileID, line)
-    guard case .node(let leader, _) = backend else { return try await readWithoutNode(at: site, body) }
+    guard case .node(let node) = location else { return try await readWithoutNode(at: site, body) }
     var target = ReadTarget(database: database, site: site)
-    target.followsSwitch = database == 0
-    // These are the steps of `Node.read`. Calling it would add an asynchronous frame, a twentieth of a short read.
-    let reads: NodeReads = leader.node.reads
+    target.followsSwitch = true
+    if database != 0 { obstacles?.noteDatabase(database, of: .closure(site)) }
+    // These are the steps of `Instance.read`. Calling it would add an asynchronous frame, a twentieth of a short read.
+    let reads: NodeReads = node.reads
     var room = ResultRoom<Value>()
     defer { room.deallocate() }
-    var call: ReadCall = reads.begin(consistency, within: leader.readLimit, target: target)
+    var call: ReadCall = reads.begin(consistency, within: options.timeLimit, target: target)
     do {
       if try !reads.finishAtOnce(&call, { try room.fill(from: $0, body) }) {
-        try await reads.finish(&call, on: leader.node) { try room.fill(from: $0, body) }
+        try await reads.finish(&call, on: node) { try room.fill(from: $0, body) }
       }
     } catch let error as TernError where error.isRedirection {
       return try await readWithoutNode(at: site, body)
@@ -147,15 +180,11 @@ extension TernKeyspace {
   private nonisolated(nonsending) func readWithoutNode<Value: Sendable>(
     at site: CallSite, _ body: (borrowing Reader) throws -> Value
   ) async throws -> Value {
-    if case .simulated(let host) = backend { return try await readOwnData(on: host, at: site, body) }
-    return try await transaction(fileID: site.file, line: site.line) { db in try body(db.reader) }
-  }
-
-  nonisolated(nonsending) func readOwnData<Value: Sendable>(
-    on host: any NodeLeading, at site: CallSite, _ body: (borrowing Reader) throws -> Value
-  ) async throws -> Value {
-    try await host.store.read(
-      consistency, within: host.readLimit, database: database, fileID: site.file, line: site.line, body)
+    guard case .simulated(let instance) = location else {
+      return try await transaction(at: site) { db in try body(db.reader) }
+    }
+    let target = ReadTarget(database: database, site: site)
+    return try await instance.read(consistency, within: options.timeLimit, target: target, body)
   }
 
   /// Returns a sequence that delivers the result of a closure, and a new result whenever a committed change touches the
@@ -178,6 +207,7 @@ extension TernKeyspace {
     _ body: @escaping @Sendable (borrowing Reader) throws -> Value
   ) -> LiveResult<Value> {
     let target = ReadTarget(database: database, site: CallSite(fileID, line))
-    return LiveResult(host: backend.host?.recordHost, target: target, firstConsistency: consistency, body: body)
+    let host: (any RecordHost)? = instance?.recordHost(timeLimit: options.timeLimit)
+    return LiveResult(host: host, target: target, firstConsistency: consistency, body: body)
   }
 }

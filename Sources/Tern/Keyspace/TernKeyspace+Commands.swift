@@ -12,23 +12,61 @@ extension TernKeyspace {
     _ command: KeyspaceCommand<Value>, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Value {
     // The attributes keep each typed method from getting its own copy of this one.
-    let command: KeyspaceCommand<Value> = command.at(fileID, line)
-    if case .leader = consistency, case .node(let leader, _) = backend, leader.durability == nil {
-      return try await leader.run(command)
-    }
-    return try await runOutsideUsualPath(command)
+    var command: KeyspaceCommand<Value> = try command.bound(to: self)
+    command.request.site = CallSite(fileID, line)
+    let request: KeyspaceRequest = command.request
+    noteObstacles(of: [request])
+    let callSite: CallSiteHandle? = node?.callSites.handle(of: request)
+    let began: Int = CallSiteHandle.now
+    callSite?.add(1, to: .calls)
+    // The row is valid only while the node is alive.
+    defer { withExtendedLifetime(self) { callSite?.noteEnd(since: began, running: 0) } }
+    let replies: [Result<Reply, TernError>] = try await replies(to: [request], asTransaction: false)
+    return try command.decoded(replies.first) { writes(request) }.get()
   }
 
-  @inline(never)
-  private nonisolated(nonsending) func runOutsideUsualPath<Value>(
-    _ command: KeyspaceCommand<Value>
-  ) async throws -> Value {
-    try checkOptions()
-    guard let replies: [Result<Reply, TernError>] = try await olderReplies(to: [command.request]) else {
-      return try await adjusted(to: [command.request]).leader.run(command)
+  /// Runs commands wherever their data are. With `asTransaction`, they run as between `MULTI` and `EXEC`.
+  @inline(__always)
+  nonisolated(nonsending) func replies(
+    to requests: [KeyspaceRequest], asTransaction: Bool
+  ) async throws -> [Result<Reply, TernError>] {
+    try await route { instance in
+      if mayUseOlderData(for: requests, on: instance) {
+        // The statistics have the commands, so the closure gets no call site of its own.
+        let target = ReadTarget(database: database)
+        return try await instance.read(consistency, within: options.timeLimit, target: target) {
+          requests.replies(in: $0)
+        }
+      }
+      if !asTransaction, let request: KeyspaceRequest = requests.first, request.isSearch {
+        return [.success(try await search(request, on: instance))]
+      }
+      var batch = ForwardedBatch(requests, instance.commandTable)
+      if asTransaction { batch.isTransaction = true }
+      return try await perform(batch, on: instance).replies
+    } there: { cluster in
+      try await cluster.replies(to: requests, asTransaction: asTransaction, within: options.timeLimit)
     }
-    if let site: CallSite = command.request.site { callSite(at: site, named: command.request.name)?.add(1, to: .calls) }
-    return try command.decoded(replies.first) { false }.get()
+  }
+
+  /// False if the leader must run the commands: ``consistency`` demands the latest data, or a command writes, or its
+  /// reply differs between members.
+  private func mayUseOlderData(for requests: [KeyspaceRequest], on instance: any Instance) -> Bool {
+    if case .leader = consistency { return false }
+    return requests.allSatisfy { !writes($0) && $0.isSameOnAllMembers(instance.commandTable) }
+  }
+
+  /// Runs a write in the instance's own cluster, and asks for the leader's position. So the call returns only when the
+  /// instance shows the write, even if the leader keeps no receipts.
+  func runAndCatchUp<Value>(_ command: KeyspaceCommand<Value>, on instance: any Instance) async throws -> Value {
+    var batch = ForwardedBatch([command.request], instance.commandTable)
+    batch.wantsToken = true
+    let outcome: ForwardedBatch.Outcome = try await perform(batch, on: instance)
+    let value: Value = try command.decoded(outcome.replies.first) { batch.writes }.get()
+    guard outcome.token != nil else {
+      throw TernError(.other, "the leader did not report its position").after(write: batch.writes)
+    }
+    return value
   }
 
   /// Runs any command by its words, such as one without a method: `store.command("OBJECT", "FREQ", key)`.
@@ -68,32 +106,15 @@ extension TernKeyspace {
     try await run(.call(function: function, keys: keys, args: args), fileID: fileID, line: line)
   }
 
-  /// Runs a command that waits for elements. The statistics count it, but not its wait, which is not a fault.
-  func executeWaiting(_ request: KeyspaceRequest, fileID: StaticString, line: UInt) async throws -> Reply {
-    try checkOptions()
-    callSite(at: CallSite(fileID, line), named: request.name)?.add(1, to: .calls)
-    return try await adjusted(to: [request]).leader.executeWaiting(request.at(fileID, line))
-  }
-
-  /// Runs commands on this instance's own data, if ``consistency`` allows older data. Returns nil if the leader must
-  /// run them: one of them writes or has a reply that differs between members, or the data are on a Redis Cluster.
-  nonisolated(nonsending) func olderReplies(
-    to requests: [KeyspaceRequest]
-  ) async throws -> [Result<Reply, TernError>]? {
-    guard consistency != .leader, let host: any NodeLeading = backend.host else { return nil }
-    guard requests.allSatisfy({ !backend.writes($0) && $0.isSameOnAllMembers(host.commandTable) }) else { return nil }
-    do {
-      // The statistics have the commands, so the closure gets no call site of its own.
-      return try await readOwnData(on: host, at: .unknown) { requests.replies(in: $0) }
-    } catch let error as TernError where error.isRedirection {
-      return nil
-    }
-  }
-
   /// The row of a command in the statistics; nil in a simulation and on a Redis Cluster, which keep none.
   func callSite(at site: CallSite, named name: String) -> CallSiteHandle? {
-    guard case .node(let leader, _) = backend else { return nil }
-    return leader.node.callSites.handle(at: site, command: name)
+    node?.callSites.handle(at: site, command: name)
+  }
+
+  @inline(__always)
+  func noteObstacles(of commands: @autoclosure () -> [KeyspaceRequest], isTransaction: Bool = false) {
+    guard let obstacles, let node else { return }
+    obstacles.note(commands(), isTransaction: isTransaction, database: database, in: node.commandTable)
   }
 
   /// Counts a call that is not a single command of Redis, and its duration.

@@ -1,3 +1,19 @@
+internal import TernEngine
+
+// The path of a *custom command*, which is a command that the program defines as a Swift type. An example of a call is
+// `store.run(Release(…))`.
+//
+// 1. When the program registers the type, `CommandHost.swift` describes it as a `CustomCommandSpec`, which the engine
+//    adds to its command table.
+// 2. If this node leads, a call runs the Swift value directly (this file). Otherwise `ArgumentEncoder` turns the
+//    value's properties into arguments, and the call goes to the leader like any other command.
+// 3. On the leader, the engine begins a transaction that it can undo, as it does for a script, and calls the program's
+//    code (`Engine+CustomCommands.swift`).
+// 4. If the call has a `once:` id, the same transaction stores the result in a `OnceRecord`. A repeated call returns
+//    the stored result instead of running again.
+//
+// A *procedure* is a custom command that is made from a closure. Its path begins in `ProcedureDefinition.swift`.
+
 /// The program's own commands: see <doc:CustomCommands>.
 extension TernKeyspace {
   /// Declares a closure that runs on the leader, as one transaction. See ``Procedure``.
@@ -47,15 +63,17 @@ extension TernKeyspace {
     Procedure(named: name, throwing: errorTypes, in: self, result: .nothing, body: body)
   }
 
-  /// Registers the program's custom commands. Call it on every instance, before the node starts: see
-  /// ``Node/register(_:)``. A Redis Cluster needs no registration.
+  /// Registers the program's custom commands. Call it on every instance, best before the node starts. Types that
+  /// are already registered are ignored. A Redis Cluster needs no registration.
+  ///
+  /// If the ``CustomCommand/name`` of a command is invalid or taken, ``Node/start()`` throws. If the node has already
+  /// started, an error is logged, and calls of the command throw ``TernError/Code/configuration``.
   ///
   /// Unlike the calls of a ``Procedure``, the calls of a custom command do not name the types of their arguments. So
   /// during a deploy, the leader refuses additional arguments, but reads the others as the types of its own version. A
   /// new property at the end of the command may be optional, or have a ``Default``.
   public func register(_ commands: any CustomCommand.Type...) {
-    guard let store: any KeyspaceTransacting = backend.host?.store else { return }
-    for command in commands { store.register(command) }
+    for command in commands { instance?.register(command) }
   }
 
   /// Runs a command of the program on the leader, as one transaction.
@@ -66,8 +84,7 @@ extension TernKeyspace {
   public func run<Command: CustomCommand>(
     _ command: Command, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Command.Output {
-    try checkOptions()
-    return try await measuring(Command.name, at: CallSite(fileID, line)) { try await leader.run(command) }
+    try await measuring(Command.name, at: CallSite(fileID, line)) { try await perform(command, once: nil) }
   }
 
   /// Runs a command of the program at most once for `id`. Once it has run, a call with the same id gets the stored
@@ -84,10 +101,39 @@ extension TernKeyspace {
     _ command: Command, once id: some KeyspaceBytes, rememberedFor lifetime: Duration = .seconds(3600),
     fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Command.Output {
-    try checkOptions()
-    let idBytes = Bytes(id)
-    return try await measuring(Command.name, at: CallSite(fileID, line)) {
-      try await leader.run(command, once: idBytes, rememberedFor: lifetime)
+    let once = try OnceRecord(id, lifetime: lifetime, words: try command.words())
+    return try await measuring(Command.name, at: CallSite(fileID, line)) { try await perform(command, once: once) }
+  }
+
+  /// Runs a custom command without counting it in the statistics.
+  package func perform<Command: CustomCommand>(_ command: Command, once: OnceRecord?) async throws -> Command.Output {
+    try await route { instance in
+      try await commit(command, once: once, on: instance)
+    } there: { cluster in
+      guard let once else { return try await cluster.run(command, within: options.timeLimit) }
+      return try await cluster.run(command, once: once, within: options.timeLimit)
+    }
+  }
+
+  private func commit<Command: CustomCommand>(
+    _ command: Command, once: OnceRecord?, on instance: any Instance
+  ) async throws -> Command.Output {
+    let runOnLeader: CustomCommandRunner<Command> = try instance.runner(for: Command.self)
+    if database != 0 { obstacles?.noteDatabase(database, of: .command(Command.name)) }
+    var result: CustomCommandResult<Command.Output>?
+    let write = CommandWrite(commitOptions(on: instance), isRepeatable: once != nil) { [database] engine in
+      result = try runOnLeader(command, engine, database, once)
+    } makeBatch: {
+      try ForwardedBatch(command, once: once, instance.commandTable)
+    }
+    do {
+      if let reply: Reply = try await instance.commit(write).replies.first?.get() { result = .reply(reply) }
+      switch try Node.result(result) {
+      case .output(let output): return output
+      case .reply(let reply): return try Command.output(in: reply)
+      }
+    } catch let error as TernError {
+      throw TernError.unknownCommand(Command.name, answer: error)
     }
   }
 }

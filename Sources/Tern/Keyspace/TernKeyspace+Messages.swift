@@ -8,7 +8,8 @@ extension TernKeyspace {
   public nonisolated(nonsending) func publish<Value: Encodable>(
     _ message: Value, to channel: MessageChannel<Value>, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws {
-    try await run(.publish(message, to: channel, coder: coder), fileID: fileID, line: line)
+    guard let payload: Bytes = try coder.payload(of: message, for: channel.name) else { return }
+    try await run(.publish(channel: channel.name, message: payload), fileID: fileID, line: line)
   }
 
   /// Publishes a message to the subscribers of the channel with this name, on all instances, and returns when it is
@@ -17,16 +18,6 @@ extension TernKeyspace {
     _ message: Value, to channel: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws {
     try await publish(message, to: MessageChannel<Value>(channel), fileID: fileID, line: line)
-  }
-
-  /// Keeps an optional text from being published as JSON, in quotes. It publishes nothing for nil.
-  @_documentation(visibility: internal)
-  @available(*, deprecated, message: "unwrap the optional")
-  public func publish(
-    _ message: String?, to channel: String, fileID: StaticString = #fileID, line: UInt = #line
-  ) async throws {
-    guard let message else { return }
-    try await publish(message, to: MessageChannel<String>(channel), fileID: fileID, line: line)
   }
 
   /// Subscribes to a channel. The subscription has every message that is published after this call has returned, or
@@ -54,26 +45,33 @@ extension TernKeyspace {
     toAll channels: [MessageChannel<Value>], buffer: MessageBuffer = MessageBuffer(),
     fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> MessageSubscription<Value> {
-    try checkOptions()
-    callSite(at: CallSite(fileID, line), named: "subscribe")?.add(1, to: .calls)
-    return drivingSimulation(try await leader.subscribe(toAll: channels, buffer: buffer))
+    try await subscribe(MessageInbox(channels.map(\.name), isPattern: false, buffer), at: CallSite(fileID, line))
   }
 
   /// Subscribes to all channels that match a glob, as `PSUBSCRIBE` does: `"orders:*"`, or a ``Namespace/pattern``.
+  /// On a Redis Cluster, the subscription does not receive messages from the channels of a ``Partition``.
   public func subscribe<Value: Decodable>(
     matching pattern: some KeyspaceBytes, as type: Value.Type, buffer: MessageBuffer = MessageBuffer(),
     fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> MessageSubscription<Value> {
-    try checkOptions()
-    callSite(at: CallSite(fileID, line), named: "subscribe")?.add(1, to: .calls)
-    return drivingSimulation(try await leader.subscribe(matching: pattern, as: type, buffer: buffer))
+    try await subscribe(MessageInbox([Bytes(pattern)], isPattern: true, buffer), at: CallSite(fileID, line))
   }
 
-  /// In a simulation, a message reaches a follower only while virtual time passes, so a waiting consumer advances it.
-  private func drivingSimulation<Value>(_ subscription: MessageSubscription<Value>) -> MessageSubscription<Value> {
-    guard case .simulated(let host) = backend else { return subscription }
-    var copy: MessageSubscription<Value> = subscription
-    copy.simulation = host.recordHost
-    return copy
+  /// A node's subscription follows a mirror's switch by itself, so it is not routed.
+  private func subscribe<Value: Decodable>(
+    _ inbox: MessageInbox, at site: CallSite
+  ) async throws -> MessageSubscription<Value> {
+    if let refusal { throw refusal }
+    callSite(at: site, named: "subscribe")?.add(1, to: .calls)
+    switch location {
+    case .node(let node): return MessageSubscription(try await node.subscriber(for: inbox, within: timeLimit(on: node)))
+    case .redisCluster(let cluster): return MessageSubscription(try await cluster.subscriber(for: inbox))
+    case .simulated(let instance):
+      let subscriber: Subscriber = try await instance.subscriber(for: inbox, within: timeLimit(on: instance))
+      var subscription = MessageSubscription<Value>(subscriber)
+      // A message reaches a follower only while virtual time passes, so a waiting consumer advances it.
+      subscription.simulation = instance.recordHost(timeLimit: nil)
+      return subscription
+    }
   }
 }

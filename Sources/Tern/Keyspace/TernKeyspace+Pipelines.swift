@@ -11,10 +11,11 @@ extension TernKeyspace {
   public func pipeline<each Value>(
     _ commands: repeat KeyspaceCommand<each Value>, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> (repeat each Value) {
+    let bound: (repeat KeyspaceCommand<each Value>) = (repeat try (each commands).bound(to: self))
     var requests: [KeyspaceRequest] = []
-    repeat requests.append((each commands).request)
+    repeat requests.append((each bound).request)
     var replies: PipelineReplies = try await send(requests, at: CallSite(fileID, line))
-    return (repeat try replies.nextValue(of: each commands))
+    return (repeat try replies.nextValue(of: each bound))
   }
 
   /// Runs an array of commands with the same result type in order, as between `MULTI` and `EXEC`, and returns their
@@ -25,8 +26,9 @@ extension TernKeyspace {
   public func pipeline<Value>(
     _ commands: [KeyspaceCommand<Value>], fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> [Value] {
-    var replies: PipelineReplies = try await send(commands.map(\.request), at: CallSite(fileID, line))
-    return try commands.map { try replies.nextValue(of: $0) }
+    let bound: [KeyspaceCommand<Value>] = try commands.map { try $0.bound(to: self) }
+    var replies: PipelineReplies = try await send(bound.map(\.request), at: CallSite(fileID, line))
+    return try bound.map { try replies.nextValue(of: $0) }
   }
 
   /// Runs commands as a pipeline, and returns the value or the error of each.
@@ -35,28 +37,33 @@ extension TernKeyspace {
   public func pipelineResults<each Value>(
     _ commands: repeat KeyspaceCommand<each Value>, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> (repeat Result<each Value, TernError>) {
+    let bound: (repeat KeyspaceCommand<each Value>) = (repeat try (each commands).bound(to: self))
     var requests: [KeyspaceRequest] = []
-    repeat requests.append((each commands).request)
+    repeat requests.append((each bound).request)
     var replies: PipelineReplies = try await send(requests, at: CallSite(fileID, line))
-    return (repeat replies.nextResult(of: each commands))
+    return (repeat replies.nextResult(of: each bound))
   }
 
   /// Runs any number of commands with one type of result as a pipeline, and returns the value or the error of each.
   public func pipelineResults<Value>(
     _ commands: [KeyspaceCommand<Value>], fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> [Result<Value, TernError>] {
-    var replies: PipelineReplies = try await send(commands.map(\.request), at: CallSite(fileID, line))
-    return commands.map { replies.nextResult(of: $0) }
+    let bound: [KeyspaceCommand<Value>] = try commands.map { try $0.bound(to: self) }
+    var replies: PipelineReplies = try await send(bound.map(\.request), at: CallSite(fileID, line))
+    return bound.map { replies.nextResult(of: $0) }
   }
 
-  private func send(_ requests: [KeyspaceRequest], at site: CallSite) async throws -> PipelineReplies {
-    try checkOptions()
-    guard !requests.isEmpty else { return PipelineReplies([], to: [], backend: backend) }
+  private func send(_ unlocated: [KeyspaceRequest], at site: CallSite) async throws -> PipelineReplies {
+    if let refusal { throw refusal }
+    guard !unlocated.isEmpty else { return PipelineReplies([], to: [], store: self) }
+    var requests: [KeyspaceRequest] = unlocated
+    // The slot check and the mirror name a pipeline by the call site of its first command.
+    requests[0].site = site
+    noteObstacles(of: requests, isTransaction: true)
     let replies: [Result<Reply, TernError>] = try await measuring("pipeline", at: site) {
-      if let older: [Result<Reply, TernError>] = try await olderReplies(to: requests) { return older }
-      return try await adjusted(to: requests).backend.replies(toTransaction: requests)
+      try await self.replies(to: requests, asTransaction: true)
     }
-    return PipelineReplies(replies, to: requests, backend: backend)
+    return PipelineReplies(replies, to: requests, store: self)
   }
 }
 
@@ -64,17 +71,17 @@ extension TernKeyspace {
 private struct PipelineReplies {
   private var remaining: ArraySlice<Result<Reply, TernError>>
   private let requests: [KeyspaceRequest]
-  private let backend: Backend
+  private let store: TernKeyspace
 
-  init(_ replies: [Result<Reply, TernError>], to requests: [KeyspaceRequest], backend: Backend) {
+  init(_ replies: [Result<Reply, TernError>], to requests: [KeyspaceRequest], store: TernKeyspace) {
     remaining = replies[...]
     self.requests = requests
-    self.backend = backend
+    self.store = store
   }
 
   mutating func nextResult<Value>(of command: KeyspaceCommand<Value>) -> Result<Value, TernError> {
     let reply: Result<Reply, TernError>? = remaining.popFirst()
-    return command.decoded(reply) { backend.writes(command.request) }
+    return command.decoded(reply) { store.writes(command.request) }
   }
 
   mutating func nextValue<Value>(of command: KeyspaceCommand<Value>) throws(TernError) -> Value {
@@ -84,7 +91,7 @@ private struct PipelineReplies {
       return value
     case .failure(let error):
       // The caller must not repeat the pipeline as if nothing had happened.
-      let othersWrite: Bool = requests.indices.contains { $0 != position && backend.writes(requests[$0]) }
+      let othersWrite: Bool = requests.indices.contains { $0 != position && store.writes(requests[$0]) }
       throw error.after(write: othersWrite)
     }
   }

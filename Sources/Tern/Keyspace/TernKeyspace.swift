@@ -16,42 +16,25 @@
 /// call returns has been taken, even if the task was cancelled meanwhile. Nothing was taken if the call returns nil or
 /// no entries, or throws `CancellationError` or ``TernError/Code/unavailable``.
 ///
-/// This type replaces the calls `transaction`, `publish`, `subscribe` and `observe` of a ``Node``, which keep working.
-/// Code that is generic over ``KeyspaceTransacting`` or ``KeyspaceLeading`` can take a `TernKeyspace` instead.
-///
 /// The parameters `fileID` and `line` identify a call in the statistics (<doc:SlowCalls>). Leave them out.
 public struct TernKeyspace: Sendable {
-  /// How fresh reads are. ``ReadConsistency/leader``, the default, makes them linearizable.
-  public private(set) var consistency: ReadConsistency = .leader
-  private(set) var backend: Backend
-  /// The number of the database that calls use.
-  public private(set) var database: Int = 0
+  package let location: DataLocation
+  package var options: CallOptions = CallOptions()
 
-  init(backend: Backend) { self.backend = backend }
+  package init(_ location: DataLocation) { self.location = location }
+
+  /// How fresh reads are. ``ReadConsistency/leader``, the default, makes them linearizable.
+  public var consistency: ReadConsistency { options.consistency }
+  /// The number of the database that calls use.
+  public var database: Int { options.database }
 
   /// Converts values of the program's own types to bytes and back: ``Node/Configuration/coder``.
-  public var coder: any ValueCoder { leader.coder }
-
-  /// The `Leader`, simulated leader or Redis Cluster that runs the calls, with this copy's options.
-  package var leader: any KeyspaceLeading {
-    switch backend {
-    case .node(let leader, _): leader
-    case .simulated(let host): host
-    case .cluster(let cluster): cluster
-    case .foreign(let leader): leader
+  public var coder: any ValueCoder {
+    switch location {
+    case .node(let node): node.coder
+    case .simulated(let instance): instance.coder
+    case .redisCluster(let cluster): cluster.coder
     }
-  }
-
-  /// The error for a database that a Redis Cluster lacks. A node checks the number itself.
-  var refusal: TernError? {
-    guard database != 0, backend.host == nil else { return nil }
-    return TernError(.noSuchDatabase, "a Redis Cluster has no database \(database)")
-  }
-
-  /// Precedes each call that can reach a Redis Cluster.
-  @inline(__always)
-  func checkOptions() throws(TernError) {
-    if let refusal { throw refusal }
   }
 
   // MARK: modified copies
@@ -62,26 +45,18 @@ public struct TernKeyspace: Sendable {
   /// Some commands ask the leader at any consistency: scans, scripts, `FT.SEARCH`, `HKEYS`, `HVALS`, `LCS`, `PFCOUNT`,
   /// stream commands other than `XLEN` and ranges, and commands about the server. To run them on this instance's own
   /// data, call them in a `read` closure.
-  public func with(consistency: ReadConsistency) -> TernKeyspace {
-    var copy: TernKeyspace = self
-    copy.consistency = consistency
-    return copy
-  }
+  public func with(consistency: ReadConsistency) -> TernKeyspace { changingOptions { $0.consistency = consistency } }
 
   /// A copy that uses another database. Records, services, snapshots and change feeds need a keyspace for database 0,
   /// and a Redis Cluster has only that database. With another database, such calls throw
   /// ``TernError/Code/noSuchDatabase``.
   ///
   /// Snapshots and change feeds cover all databases, although they are taken from the keyspace for database 0.
-  public func with(database: Int) -> TernKeyspace {
-    var copy: TernKeyspace = changingOptions { $0.database = database }
-    copy.database = database
-    return copy
-  }
+  public func with(database: Int) -> TernKeyspace { changingOptions { $0.database = database } }
 
   /// A copy whose calls give up after this time, instead of ``Node/Configuration/leaderTimeout``. A query still
-  /// waits for indexes that are being built. A ``RedisClusterKeyspace`` keeps the limit that it was created with.
-  public func with(timeLimit: Duration) -> TernKeyspace { changingOptions { $0.limit = timeLimit } }
+  /// waits for indexes that are being built. Records on a Redis Cluster keep the limit of its connection.
+  public func with(timeLimit: Duration) -> TernKeyspace { changingOptions { $0.timeLimit = timeLimit } }
 
   /// A copy whose writes return when they have this durability, instead of the leader's configured one. Its reads
   /// are unchanged. The servers of a Redis Cluster keep their own settings.
@@ -92,19 +67,9 @@ public struct TernKeyspace: Sendable {
   /// stay off until a second after the last such write. Tern's rate limiters and sessions leave them on.
   public func with(durability: Node.Durability) -> TernKeyspace { changingOptions { $0.durability = durability } }
 
-  /// This copy, or for commands that only read, one without its durability. With `.async`, the leader would answer
-  /// them without its quorum.
-  func adjusted(to requests: [KeyspaceRequest]) -> TernKeyspace {
-    guard backend.host?.commitOptions.durability != nil, !requests.contains(where: backend.writes) else { return self }
-    return changingOptions { $0.durability = nil }
-  }
-
-  private func changingOptions(_ change: (inout CommitOptions) -> Void) -> TernKeyspace {
-    guard let host: any NodeLeading = backend.host else { return self }
-    var options: CommitOptions = host.commitOptions
-    change(&options)
+  private func changingOptions(_ change: (inout CallOptions) -> Void) -> TernKeyspace {
     var copy: TernKeyspace = self
-    copy.backend = Backend(host.handle(with: options))
+    change(&copy.options)
     return copy
   }
 }
@@ -112,19 +77,11 @@ public struct TernKeyspace: Sendable {
 extension Node {
   /// This node's data, with calls that work correctly on every instance of a cluster. You can get the value before the
   /// node starts.
-  public var keyspace: TernKeyspace {
-    let leader: Leader = self.leader
-    return TernKeyspace(backend: .node(leader, host: leader.staying))
-  }
-}
-
-extension KeyspaceTransacting {
-  /// The data of this node, simulated instance or simulated cluster: see ``Node/keyspace``.
-  public var keyspace: TernKeyspace { TernKeyspace(backend: Backend(leader())) }
+  public var keyspace: TernKeyspace { TernKeyspace(.node(self)) }
 }
 
 extension RedisClusterKeyspace {
   /// The data on the Redis Cluster's servers, with the same interface as ``Node/keyspace``. <doc:OnRedisCluster> lists
   /// the calls that differ on a Redis Cluster.
-  public var keyspace: TernKeyspace { TernKeyspace(backend: .cluster(self)) }
+  public var keyspace: TernKeyspace { TernKeyspace(.redisCluster(self)) }
 }

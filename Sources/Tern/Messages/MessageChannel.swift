@@ -18,8 +18,9 @@ public struct MessageChannel<Value>: Hashable, Sendable, ExpressibleByStringInte
 }
 
 extension ValueCoder {
-  fileprivate func payload(of message: some Encodable, for channel: Bytes) throws(TernError) -> Bytes {
-    if type(of: message) == String.self, let text: String = message as? String { return Bytes(text) }
+  /// Text is sent as it is, and any other message encoded. An optional text is unwrapped, and nil sends nothing.
+  func payload<Message: Encodable>(of message: Message, for channel: Bytes) throws(TernError) -> Bytes? {
+    if Message.self == String.self || Message.self == String?.self { return (message as? String).map { Bytes($0) } }
     do { return try bytes(of: message) } catch {
       throw TernError(.notEncodable, "a message for the channel '\(channel)' cannot be encoded: \(error)")
     }
@@ -28,7 +29,7 @@ extension ValueCoder {
   func message<Value: Decodable>(_ type: Value.Type, in payload: Bytes, from channel: Bytes) throws(TernError) -> Value
   {
     do throws(TernError) {
-      guard type == String.self else { return try value(type, in: payload, at: channel) }
+      guard type == String.self || type == String?.self else { return try value(type, in: payload, at: channel) }
       guard let text: Value = payload.as(String.self) as? Value else {
         throw TernError(.notConvertible, "it is not UTF-8")
       }
@@ -40,33 +41,16 @@ extension ValueCoder {
 }
 
 extension KeyspaceCommand where Value == Int {
-  /// Returns a command that publishes a message, for use in a transaction that is made of commands. Its result is the
-  /// number of subscribers on the leader.
-  ///
-  /// - Throws: ``TernError/Code/notEncodable``.
-  public static func publish<Message: Encodable>(
-    _ message: Message, to channel: MessageChannel<Message>, coder: any ValueCoder
-  ) throws(TernError) -> KeyspaceCommand<Int> {
-    .publish(channel: channel.name, message: try coder.payload(of: message, for: channel.name))
-  }
-}
-
-extension KeyspaceLeading {
-  /// Publishes a message on the leader, from where it reaches the subscribers on all nodes.
-  ///
-  /// - Throws: the errors of ``Leader/run(_:)``; ``TernError/Code/notEncodable``.
-  public func publish<Value: Encodable>(_ message: Value, to channel: MessageChannel<Value>) async throws {
-    try await run(.publish(message, to: channel, coder: coder))
-  }
-}
-
-extension KeyspaceTransacting {
-  /// Publishes a message to the subscribers on all nodes. Works on every node, and returns when the message is
-  /// committed.
-  ///
-  /// - Throws: the errors of ``Leader/run(_:)``; ``TernError/Code/notEncodable``.
-  public func publish<Value: Encodable>(_ message: Value, to channel: MessageChannel<Value>) async throws {
-    try await leader().publish(message, to: channel)
+  /// Publishes a message in a pipeline. The result is the number of subscribers on the leader.
+  public static func publish<Message: Encodable & Sendable>(
+    _ message: Message, to channel: MessageChannel<Message>
+  ) -> KeyspaceCommand<Int> {
+    KeyspaceCommand { coder in
+      guard let payload: Bytes = try coder.payload(of: message, for: channel.name) else {
+        return KeyspaceCommand(KeyspaceRequest("PING")) { _ in 0 }
+      }
+      return .publish(channel: channel.name, message: payload)
+    }
   }
 }
 
@@ -76,7 +60,8 @@ extension Writer {
   /// - Throws: ``TernError/Code/notEncodable``.
   public borrowing func publish<Value: Encodable>(_ message: Value, to channel: MessageChannel<Value>) throws(TernError)
   {
-    _ = try run(.publish(message, to: channel, coder: coder))
+    guard let payload: Bytes = try coder.payload(of: message, for: channel.name) else { return }
+    _ = try run(.publish(channel: channel.name, message: payload))
   }
 
   /// Publishes a message to the channel with this name, when the transaction is committed.

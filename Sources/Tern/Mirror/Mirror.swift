@@ -66,7 +66,7 @@ extension Node {
       /// These calls and declarations are obstacles:
       ///
       /// - everything that ``SlotCheck`` reports; the switch also looks for ids with a hash tag in the stored records
-      /// - calls on the node's own data, such as `node.read`, `node.write`, `node.get` and `node.run`
+      /// - synchronous calls (``Node/standalone()``)
       /// - a script that uses keys without naming them
       /// - a closure that makes more than 500 separate reads of plain keys, or of records that do not exist
       /// - changes in batches, loops over a query, snapshots, change feeds, and databases other than 0
@@ -135,7 +135,7 @@ extension Node {
     }
 
     /// Moves all clients to the target. The node compares all keys, pauses writes, sends the remaining changes, and
-    /// from then on answers every command with `MOVED`, even after a restart. ``Node/leader``, collections and
+    /// from then on answers every command with `MOVED`, even after a restart. ``Node/keyspace``, records and
     /// subscriptions use the target from then on. Calls on the node's own data throw ``TernError/Code/moved``.
     ///
     /// A very large key that changes all the time makes the pause longer than usual.

@@ -50,29 +50,27 @@ final class Successor: Sendable {
 
   /// Asks the leader where the data are, and opens or closes the client.
   ///
-  /// - Parameters:
-  ///   - leader: one that does not follow a switch
-  ///   - wasOpen: what the caller has seen. If that has changed, another task has just asked.
-  func review(_ leader: Leader, wasOpen: Bool = false) async throws {
+  /// - Parameter wasOpen: what the caller has seen. If that has changed, another task has just asked.
+  func review(on node: Node, within limit: Duration, wasOpen: Bool = false) async throws {
     // Renewals of leases may wait for this lock.
     try await withTaskExecutorPreference(OwnThreads.shared) {
-      try await reviewLock.exclusively(0, within: leader.limit, on: leader.node.clock) {
-        try await reviewExclusively(leader, wasOpen: wasOpen)
+      try await reviewLock.exclusively(0, within: limit, on: node.clock) {
+        try await reviewExclusively(on: node, within: limit, wasOpen: wasOpen)
       }
     }
   }
 
-  private func reviewExclusively(_ leader: Leader, wasOpen: Bool) async throws {
+  private func reviewExclusively(on node: Node, within limit: Duration, wasOpen: Bool) async throws {
     guard wasOpen == (cluster != nil) else { return }
     do {
-      try await leader.run(.exists(keys: [""]))
+      _ = try await node.keyspace.ignoringSwitch.with(timeLimit: limit).exists("")
       return close()
     } catch let error as TernError where error.code == .moved {
       guard cluster == nil else { return }
       guard let server: ServerAddress = error.message.split(separator: " ").last.flatMap({ ServerAddress($0) }) else {
         throw error
       }
-      try await connect(to: server, for: leader.node)
+      try await connect(to: server, for: node)
     }
   }
 
@@ -131,21 +129,21 @@ final class Successor: Sendable {
       state.isMonitoring = state.cluster != nil || hasSwitched && !state.inboxes.isEmpty
       return (state.isMonitoring, state.cluster != nil)
     }
-    if isNeeded, hasSwitched != isOpen { try? await review(node.leader(within: .seconds(1)).staying, wasOpen: isOpen) }
+    if isNeeded, hasSwitched != isOpen { try? await review(on: node, within: .seconds(1), wasOpen: isOpen) }
     return isNeeded
   }
 
   // MARK: subscriptions
 
   /// Returns when a subscription of the node also gets the target's messages, if the data are there.
-  func add(_ inbox: MessageInbox, of leader: Leader) async throws {
+  func add(_ inbox: MessageInbox, of node: Node) async throws {
     let open: RedisClusterKeyspace? = state.withLock { state in
       state.inboxes[ObjectIdentifier(inbox)] = (inbox, nil)
-      state.node = leader.node
+      state.node = node
       return state.cluster
     }
     if let open { try await feed(inbox, from: open, reportsGap: false) }
-    if leader.node.host.withCore({ $0.engine.relocation != nil }) { monitor(leader.node) }
+    if node.host.withCore({ $0.engine.relocation != nil }) { monitor(node) }
   }
 
   func remove(_ inbox: MessageInbox) {
@@ -172,43 +170,4 @@ final class Successor: Sendable {
 extension TernError {
   /// The call has done nothing, because the data have moved.
   var isRedirection: Bool { code == .moved && !isOutcomeUnknown }
-}
-
-extension Leader {
-  /// The same leader, whose calls throw ``TernError/Code/moved`` after a switch.
-  var staying: Leader {
-    var leader: Leader = self
-    leader.followsSwitch = false
-    return leader
-  }
-
-  /// Runs `here`, or `there` while a mirror's target has the data. Either throws ``TernError/Code/moved`` if it is the
-  /// wrong one.
-  @inline(__always)
-  package nonisolated(nonsending) func following<Value>(
-    _ here: nonisolated(nonsending) () async throws -> Value,
-    there: nonisolated(nonsending) (RedisClusterKeyspace) async throws -> Value
-  ) async throws -> Value {
-    guard followsSwitch, database == 0 else { return try await here() }
-    var redirections: Int = 0
-    var last: ContinuousClock.Instant?
-    while true {
-      do {
-        guard let cluster: RedisClusterKeyspace = node.successor.cluster else { return try await here() }
-        if node.successor.hasReturned(to: node) { try await node.successor.review(staying, wasOpen: true) }
-        try cluster.checkOpen()
-        return try await there(cluster)
-      } catch let error as TernError where error.isRedirection {
-        // A live query may see a switch and, much later, the return. Many in a row mean that this instance has not
-        // heard of a return yet.
-        redirections = last.map { node.clock.now - $0 < .seconds(1) } == true ? redirections + 1 : 0
-        guard Self.redirectionPause * redirections <= limit else { throw error }
-        if redirections > 0 { try await node.clock.sleep(for: Self.redirectionPause) }
-        try await node.successor.review(staying)
-        last = node.clock.now
-      }
-    }
-  }
-
-  private static var redirectionPause: Duration { .milliseconds(10) }
 }

@@ -3,9 +3,9 @@ internal import TernDrivers
 internal import TernEngine
 internal import TernNode
 
-// The path of a synchronous transaction, `node.write { db in … }`:
+// The path of a synchronous transaction, `standalone.write { db in … }`:
 //
-// 1. `enterWriting` takes the node's lock on the caller's thread (this file, through `NodeHost+Program.swift`).
+// 1. `enter` takes the node's lock on the caller's thread (this file, through `NodeHost+Program.swift`).
 // 2. The closure calls methods of `Writer`, which change the database directly.
 // 3. Before each change, `HostTransaction` makes sure that the change can be undone. It copies a short value to a
 //    `KeyJournal`. For any other change it opens a *savepoint*, which preserves the state of the whole keyspace.
@@ -120,112 +120,15 @@ extension Node {
     }
   }
 
-  /// Runs one operation that changes all or nothing, on database 0: no transaction has to be opened for it.
-  ///
-  /// - Parameters:
-  ///   - isTimed: it sets an expiry.
-  ///   - line: with `fileID`, the program's call of a write
-  @inlinable
-  func once<Value>(
-    writes: Bool, isTimed: Bool = false, needsMemory: Bool = true, method: StaticString = #function,
-    fileID: StaticString = #fileID, line: UInt = 0,
-    _ body: (DirectAccess) throws(TernError) -> Value
-  ) throws(TernError) -> Value {
-    if writes, logsUnwaitedWrites { noteUnwaitedWrite(method: method, fileID: fileID, line: line) }
-    let database = try beginOnce(writes: writes, isTimed: isTimed, needsMemory: needsMemory)
-    let value: Value
-    do throws(TernError) {
-      value = try body(database)
-    } catch {
-      endRead()
-      throw error
-    }
-    if writes { try endWrite(method) } else { endRead(method) }
-    return value
-  }
-
-  /// Takes the lock, which `endRead` or `endWrite` releases. If this method throws, the lock is not held.
-  @usableFromInline
-  func beginOnce(writes: Bool, isTimed: Bool, needsMemory: Bool = false) throws(TernError) -> DirectAccess {
-    if let database = host.beginOperation(writes: writes, isTimed: isTimed) { return DirectAccess(database) }
-    return try beginRefusable(writes: writes, needsMemory: needsMemory)
-  }
-
-  /// The slow path of `beginOnce`, for when something is in the way or was a moment ago.
-  @inline(never)
-  private func beginRefusable(writes: Bool, needsMemory: Bool) throws(TernError) -> DirectAccess {
-    try check(HostThread.current)
-    do throws(CommandError) {
-      return DirectAccess(try host.beginRefusableOperation(writes: writes, needsMemory: needsMemory))
-    } catch {
-      throw error == NodeHost.deadlock ? Self.deadlock : refusal(error)
-    }
-  }
-
-  @usableFromInline
-  func endRead() { host.endRead() }
-
-  /// - Parameter method: the public one
-  @usableFromInline
-  func endRead(_ method: StaticString) {
-    host.endRead()
-    if closures.obstacles.isOn { closures.obstacles.noteOwnData(method: method) }
-  }
-
-  /// - Parameter method: the public one, for the log
-  @usableFromInline
-  func endWrite(_ method: StaticString) throws(TernError) {
-    let sync = host.endOperation()
-    if sync != nil || closures.obstacles.isOn { try finish(sync, method) }
-  }
-
-  @inline(never)
-  private func finish(_ sync: WriteWait?, _ method: StaticString) throws(TernError) {
-    if closures.obstacles.isOn { closures.obstacles.noteOwnData(method: method) }
-    if let sync { try finish(sync) }
-  }
-
-  @usableFromInline @inline(never)
-  func noteUnwaitedWrite(method: StaticString, fileID: StaticString, line: UInt) {
-    unwaited?.note(method: method, at: CallSite(fileID, line))
-  }
-
   /// Waits until a write, which is already applied, is on the disk.
   @inline(never)
   func finish(_ sync: WriteWait) throws(TernError) {
     if let line = sync.failure { throw TernError(.outcomeUnknown, line) }
   }
 
-  /// `read` without its type.
-  @usableFromInline
-  func enterReading(_ database: Int, _ fileID: StaticString, _ line: UInt, _ body: (borrowing Reader) throws -> Void)
-    throws
-  {
-    try check(HostThread.current)
-    var target = ReadTarget(database: database, site: CallSite(fileID, line))
-    target.isAwaited = false
-    try reads.readNow(target, body)
-  }
-
   /// For Tern's own polls of a few keys. A snapshot for each would make all writes copy memory.
   package func peek<Value>(_ body: (borrowing Reader) throws -> Value) throws -> Value {
     try enter(writes: false, isUndoable: false) { try body(try Reader($0, 0, coder: coder)) }
-  }
-
-  /// `write` without its type.
-  @usableFromInline
-  func enterWriting(_ database: Int, _ fileID: StaticString, _ line: UInt, _ body: (borrowing Writer) throws -> Void)
-    throws
-  {
-    let site = CallSite(fileID, line)
-    if let unwaited { unwaited.noteClosure(at: site) }
-    // A closure that cannot throw must be undoable too, since it may hide an error with `try?`.
-    try enter(writes: true, isUndoable: true, at: site) { engine in
-      try closures.checkingOwnData("write", site) { tracker in
-        let writer = try Writer(engine, database, coder: coder, tracker: tracker)
-        try engine.runDiscardably { try body(writer) }
-      }
-    }
   }
 
   /// The result of a closure, once it has run.
@@ -257,52 +160,6 @@ extension Node {
       return try enter(writes: writes, isUndoable: isUndoable, body)
     } catch {
       throw error as? TernError ?? TernError(.other, "\(error)")
-    }
-  }
-}
-
-extension Node: KeyspaceWriting {
-  /// Runs an encoded command on database 0, outside any closure, and returns its reply.
-  public func execute(_ request: KeyspaceRequest) throws(TernError) -> Reply {
-    let writes = request.withViews { host.writes($0) }
-    if writes, let unwaited { unwaited.note(command: request.name, at: request.site) }
-    if closures.obstacles.isOn { closures.obstacles.noteOwnData(request) }
-    let reply: Reply
-    do throws(TernError) {
-      if closures.slotCheck == .off {
-        reply = try enterTyped(writes: writes, isUndoable: false) { (engine) throws(TernError) in
-          try request.run(engine, database: 0, mayWrite: true)
-        }
-      } else {
-        reply = try executeChecked(request, writes: writes)
-      }
-    } catch {
-      guard error.code == .moved, request.isAboutNode else { throw error }
-      return try executeWithoutData(request)
-    }
-    return reply
-  }
-}
-
-extension Node {
-  private func executeChecked(_ request: KeyspaceRequest, writes: Bool) throws(TernError) -> Reply {
-    do {
-      return try enter(writes: writes, isUndoable: closures.slotCheck == .refuse) { engine in
-        try closures.tracking(.requests([request]), notes: false) {
-          try request.run(engine, database: 0, mayWrite: true, tracker: $0)
-        }
-      }
-    } catch {
-      throw error as? TernError ?? TernError(.other, "\(error)")
-    }
-  }
-
-  /// A switch closes the data, but a health check may still ask the node about itself.
-  private func executeWithoutData(_ request: KeyspaceRequest) throws(TernError) -> Reply {
-    try enterCoreTyped(refuses: false) { (core) throws(TernError) in
-      core.engine.beginHostTransaction(isUndoable: false)
-      defer { core.engine.commitHostTransaction() }
-      return try request.run(core.engine, database: 0, mayWrite: false)
     }
   }
 }

@@ -133,12 +133,12 @@ extension Node.Health {
 
 /// Manual changes to the cluster. They are rarely needed with discovery, where the leader replaces missing voters
 /// itself.
-extension Leader {
+extension Node {
   /// Makes a follower a voter. With discovery, another voter becomes a stand-by if there would otherwise be too many
   /// voters.
   ///
   /// - Parameter member: the follower's id, or its address as `host:port`.
-  /// - Throws: ``TernError/Code/refused`` with the reason, and the errors of ``run(_:)``.
+  /// - Throws: ``TernError/Code/refused`` with the reason, or the errors of a command.
   public func addMember(_ member: String) async throws {
     try await order(.add(member.lowercased()), ["MEMBERS", "ADD", member])
   }
@@ -166,11 +166,11 @@ extension Leader {
       guard NotLeading.isSaid(by: failure) else { throw TernError(.refused, failure) }
       return .again(failure)
     }
-    try await attempt { end in
+    try await keyspace.askLeader(of: self, since: uptime) { timeLeft in
       let failure: FirstOutcome<String?> = FirstOutcome()
-      try await node.whenUnlocked(until: end) {
-        try node.enterCoreTyped(refuses: false) {
-          $0.perform(order, now: node.host.clock.wallMilliseconds()) { failure.finish($0) }
+      try await whenUnlocked(until: clock.after(timeLeft)) {
+        try enterCoreTyped(refuses: false) {
+          $0.perform(order, now: host.clock.wallMilliseconds()) { failure.finish($0) }
         }
       }
       return try await withTaskCancellationHandler {
@@ -178,10 +178,10 @@ extension Leader {
       } onCancel: {
         failure.finish("UNCERTAIN the task was cancelled; the change may or may not be made")
       }
-    } there: { route, end in
+    } there: { leader, timeLeft in
       let request: ForwardedCommands = ForwardedCommands(RESPCommand.encode(words: ["TERN"] + words), count: 1)
       switch await PendingCall.forward(
-        request, route, from: node, withinMilliseconds: max(1, (end - node.clock.now).wholeMilliseconds))
+        request, leader, from: self, withinMilliseconds: max(1, timeLeft.wholeMilliseconds))
       {
       case .success(let replies): return try outcome(replies.first { $0.isError }?.text)
       case .failure(.notSent(let reason)): return .again(reason)

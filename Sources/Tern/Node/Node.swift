@@ -20,14 +20,12 @@ internal import TernTLS
 /// node.stop()
 /// ```
 ///
-/// All methods may be called from any thread, and closures run on the caller's. ``write(database:fileID:line:_:)-q74t``
-/// holds the node's lock, which connections need too: keep its closure short. Calling a method of the same node inside
-/// a closure throws ``TernError/Code/reentrant``. Calling another node works. If two threads nest two nodes in opposite
-/// orders at the same time, one of the calls throws that error instead of waiting forever.
+/// ``keyspace`` has the data, on a single node as in a cluster. ``standalone()`` has synchronous calls for a node that
+/// runs alone.
 ///
-/// The node's own `get`, `withBytes`, `exists`, `hget`, `zscore` and `contains` run in parallel, as long as writes and
-/// requests of clients are rare and the eviction policy is not LFU. Writes run one at a time, so more threads do not
-/// make them faster.
+/// All methods may be called from any thread. Calling a method of the same node inside a closure throws
+/// ``TernError/Code/reentrant``. Calling another node works. If two threads nest two nodes in opposite orders at the
+/// same time, one of the calls throws that error instead of waiting forever.
 public final class Node: Service, Sendable {
   private enum Phase { case idle, running, stopped }
 
@@ -41,18 +39,14 @@ public final class Node: Service, Sendable {
   let closures: SlowCallLog
   let commands: CommandRegistry
   package var types: TypeRegistry { commands.types }
-  /// Set in a cluster with a quorum.
-  let unwaited: UnwaitedWrites?
-  /// Whether `unwaited` is set, for the inlined writes.
-  @usableFromInline let logsUnwaitedWrites: Bool
+  let ties: ClusterTies
   let waiters = Waiters()
   let healthProbe: ProbeAnswer<Health> = ProbeAnswer { Health(of: $0) }
   let successor: Successor = Successor()
   let reads: NodeReads
   /// Its profile belongs to `reads`.
   let callSites: CallSiteTable
-  /// The coder that converts values of the program's own types to bytes and back. It is set by ``Configuration/coder``.
-  public let coder: any ValueCoder
+  package let coder: any ValueCoder
   let leaderTimeout: Duration
   let metricsTask = Mutex<Task<Void, Never>?>(nil)
   private let functionLibraries: [[UInt8]]
@@ -84,8 +78,6 @@ public final class Node: Service, Sendable {
     log = ProgramLog(logger)
     options.log = log
     options.onShutdown = { _ in ended.finish() }
-    unwaited = settings.ternDurability == .quorum ? UnwaitedWrites(logger: logger) : nil
-    logsUnwaitedWrites = unwaited != nil
     closures = SlowCallLog(limit: configuration.longestClosure, slotCheck: configuration.slotCheck, logger: logger)
     coder = configuration.coder
     leaderTimeout = configuration.leaderTimeout
@@ -94,6 +86,7 @@ public final class Node: Service, Sendable {
     host = NodeHost(configuration: settings, options: options)
     host.companions.findStore = configuration.storeFinder
     host.effects.peers.finder = configuration.cluster?.discovery?.finder
+    ties = host.withCore { $0.currentTies() }
     ending = NodeEnding(host: host, ended: ended, waiters: waiters)
     commands = CommandRegistry(host: host, coder: coder, closures: closures)
     let profile = CallProfile(host, closures)
@@ -325,37 +318,4 @@ public final class Node: Service, Sendable {
 
   /// The port on which the node currently accepts Redis clients, or nil if it has no open port.
   public var port: Int? { host.listeners.boundPort }
-
-  // MARK: data
-
-  /// Runs `body` on one consistent state of this node's data, on the caller's thread, and returns its result. O(1) plus
-  /// the time of `body`. The read uses a snapshot, so it delays no writer.
-  ///
-  /// - Throws: errors of `body`; ``TernError/Code/loading``, ``TernError/Code/noSuchDatabase``,
-  ///   ``TernError/Code/notRunning``, ``TernError/Code/reentrant``.
-  @inlinable
-  public func read<Value>(
-    database: Int = 0, fileID: StaticString = #fileID, line: UInt = #line, _ body: (borrowing Reader) throws -> Value
-  ) throws -> Value {
-    var value: Value?
-    try enterReading(database, fileID, line) { value = try body($0) }
-    return try Node.result(value)
-  }
-
-  /// Runs `body` as one transaction, on the caller's thread: clients, replicas and the log see all of its changes or
-  /// none. If `body` throws, everything is undone and the log does not grow. Being able to undo costs a copy of the
-  /// path to each key that `body` changes. The call returns when the write is applied on this node. In a cluster, use
-  /// `transaction` instead, which works on every instance and waits for the quorum.
-  ///
-  /// - Throws: errors of `body`; ``TernError/Code/readOnly``, ``TernError/Code/refused``, ``TernError/Code/loading``,
-  ///   ``TernError/Code/noSuchDatabase``, ``TernError/Code/notRunning``, ``TernError/Code/reentrant``.
-  @inlinable
-  @discardableResult
-  public func write<Value>(
-    database: Int = 0, fileID: StaticString = #fileID, line: UInt = #line, _ body: (borrowing Writer) throws -> Value
-  ) throws -> Value {
-    var value: Value?
-    try enterWriting(database, fileID, line) { value = try body($0) }
-    return try Node.result(value)
-  }
 }

@@ -4,7 +4,7 @@ internal import TernIndex
 
 /// Measures one call that may wait, or run several times. Its task uses it, and must end it.
 ///
-/// Calls that take only microseconds, such as `get` and `node.write`, are sampled instead
+/// Calls that take only microseconds, such as `get` and a synchronous `write`, are sampled instead
 /// (`CallSiteHandle.beginBrief`): after a call site's first 128 calls, one call in 64 is timed, so their total time is
 /// an estimate. A node still notices each slow `write`.
 package final class CallMeter: @unchecked Sendable {
@@ -89,7 +89,7 @@ extension CallSiteTable {
   }
 }
 
-extension RecordCollection {
+extension TernRecords {
   @inline(__always)
   func callSite(_ kind: CallKind, _ fileID: StaticString, _ line: UInt) -> CallSiteHandle? {
     callSites?.handle(
@@ -99,16 +99,5 @@ extension RecordCollection {
   package func meter(_ kind: CallKind, _ fileID: StaticString, _ line: UInt) -> CallMeter? {
     guard let places = callSites, let callSite: CallSiteHandle = callSite(kind, fileID, line) else { return nil }
     return CallMeter(callSite, in: places)
-  }
-
-  /// A whole call that queries this instance's data.
-  package func query<Result>(
-    _ kind: CallKind, _ fileID: StaticString, _ line: UInt, _ body: (borrowing Reader) throws -> Result
-  ) throws
-    -> Result
-  {
-    let meter: CallMeter? = meter(kind, fileID, line)
-    defer { withExtendedLifetime(self) { meter?.end() } }
-    return try host.query { try meter.run(in: $0, body) }
   }
 }

@@ -12,7 +12,7 @@ internal import TernNode
 /// Commands that wait for elements, subscriptions, snapshots and change feeds are counted without their time.
 ///
 /// The table holds up to 1024 call sites, in about 2 MB that do not count towards `maxmemory`. Further call sites share
-/// the row `(other places)`. Calls without a known site, such as most commands of `node.leader`, go to `(no place)`.
+/// the row `(other places)`. Calls without a known site go to `(no place)`.
 ///
 /// `RECORDS CALLS CLUSTER` and `RECORDS RESETCALLS CLUSTER` report a member as missing if it does not answer within two
 /// seconds, refuses the command, or runs a release without the command. The console shows such members above its table.

@@ -25,9 +25,9 @@ package struct LeaderPosition: Hashable, Sendable {
     let questions: [KeyspaceRequest] = [
       KeyspaceRequest("INFO").word("REPLICATION"), KeyspaceRequest("EXISTS").word(""),
     ]
-    let replies: [Reply] = try await node.leader(within: limit).perform(ForwardedBatch(questions, node)).replies.map {
-      try $0.get()
-    }
+    let batch = ForwardedBatch(questions, node.commandTable)
+    let outcome: ForwardedBatch.Outcome = try await node.keyspace.with(timeLimit: limit).perform(batch, on: node)
+    let replies: [Reply] = try outcome.replies.map { try $0.get() }
     guard let text: String = replies.first?.string, let token = ConsistencyToken(info: text) else {
       throw TernError(.unavailable, "the leader did not report its position")
     }

@@ -23,7 +23,7 @@ public struct LiveResult<Value: Sendable>: AsyncSequence, Sendable {
   fileprivate let firstConsistency: ReadConsistency
 
   init(
-    host: (any RecordHost)?, target: ReadTarget, firstConsistency: ReadConsistency = .local,
+    host: (any RecordHost)?, target: ReadTarget, firstConsistency: ReadConsistency,
     body: @escaping @Sendable (borrowing Reader) throws -> Value
   ) {
     self.host = host
@@ -79,18 +79,3 @@ public struct LiveResult<Value: Sendable>: AsyncSequence, Sendable {
 
 @available(*, unavailable)
 extension LiveResult.AsyncIterator: Sendable {}
-
-extension KeyspaceTransacting {
-  /// Returns a sequence that delivers the result of a closure, and then a new result whenever a committed change
-  /// touches the keys or index ranges that the closure has read.
-  ///
-  /// - Parameter body: runs on a snapshot, any number of times. The passing of time alone does not make it run again.
-  public func observe<Value: Sendable>(
-    database: Int = 0, fileID: StaticString = #fileID, line: UInt = #line,
-    _ body: @escaping @Sendable (borrowing Reader) throws -> Value
-  ) -> LiveResult<Value> {
-    LiveResult(
-      host: Backend(leader()).host?.recordHost, target: ReadTarget(database: database, site: CallSite(fileID, line)),
-      body: body)
-  }
-}

@@ -1,13 +1,9 @@
 internal import TernNode
 
-/// How up to date the data of a read must be. See ``Node/read(_:within:database:fileID:line:_:)``.
-///
-/// A ``TernKeyspace`` reads with ``ReadConsistency/leader`` by default. So on a keyspace, `get(7)` and `read { … }`
-/// replace the forms `get(7, .leader)` of a ``RecordCollection`` and `read(.leader) { … }` of a node.
+/// How up to date the data of a read must be. See ``TernKeyspace/with(consistency:)``. The default is ``leader``.
 public enum ReadConsistency: Hashable, Sendable {
-  /// Reads whatever data this node has now, without contacting another node, like
-  /// ``Node/read(database:fileID:line:_:)``. On a follower the data may be arbitrarily old. On a leader they may
-  /// include writes that are not acknowledged yet.
+  /// Reads whatever data this node has now, without contacting another node. On a follower the data may be
+  /// arbitrarily old. On a leader they may include writes that are not acknowledged yet.
   case local
   /// Includes every write that was acknowledged more than `behind` ago, and may include writes that are not
   /// acknowledged yet. A follower asks the leader once per such interval, however many reads there are.
@@ -66,35 +62,6 @@ struct ResultRoom<Value> {
 }
 
 extension Node {
-  /// Reads one consistent state of this node's data, as soon as the data are fresh enough for `consistency`. The read
-  /// uses a snapshot, so it delays no writer.
-  ///
-  /// An error thrown by `body` has the same consistency guarantee as a result. In rare cases, such as a failover,
-  /// `body` runs more than once.
-  ///
-  /// - Parameters:
-  ///   - limit: how long the read may take. The default is ``Configuration/leaderTimeout``, except that a
-  ///     ``ReadConsistency/local`` read has no limit.
-  ///   - body: runs on the caller's thread. Long queries and loops of reads inside it throw when the task is cancelled
-  ///     or the limit has passed.
-  /// - Throws: the errors of ``read(database:fileID:line:_:)``; `CancellationError`; ``TernError/Code/stale`` when the
-  ///   limit has passed. Typical causes are a missing leader, a broken link, a token for writes that a failover has
-  ///   lost, or a long scan.
-  public nonisolated(nonsending) func read<Value: Sendable>(
-    _ consistency: ReadConsistency, within limit: Duration? = nil, database: Int = 0, fileID: StaticString = #fileID,
-    line: UInt = #line,
-    _ body: (borrowing Reader) throws -> Value
-  ) async throws -> Value {
-    var room = ResultRoom<Value>()
-    defer { room.deallocate() }
-    var call: ReadCall = reads.begin(
-      consistency, within: limit, target: ReadTarget(database: database, site: CallSite(fileID, line)))
-    if try !reads.finishAtOnce(&call, { try room.fill(from: $0, body) }) {
-      try await reads.finish(&call, on: self) { try room.fill(from: $0, body) }
-    }
-    return try room.take()
-  }
-
   /// Suspends until the signal is set, the node stops, or the task is cancelled.
   func movement(_ signal: WakeSignal) async {
     guard let waiter = waiters.add({ _ in signal.set() }) else { return }

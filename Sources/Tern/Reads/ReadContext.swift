@@ -86,7 +86,7 @@ package final class ReadContext: Sendable {
       try host.runClosure(for: target) { slotTracker in
         let engine: Engine = trace.viewer.engine
         let db = try Reader(engine, target.database, coder: coder, tracker: trace.attach(slotTracker))
-        try engine.runDiscardably { try body(db) }
+        try ClosureRun(engine).perform { try body(db) }
       }
     } catch {
       thrown = error

@@ -30,9 +30,6 @@ package enum ShortcutPlants {
     /// A follower itself answers a command that was meant for the leader, even if the command asks about the server
     /// rather than about keys.
     case answersAnyCommand
-    /// The reply to any read marks earlier writes with unknown outcomes as settled, even if the read did not wait for
-    /// the leader's whole log.
-    case anyReplySettles
     /// A write closure that runs on the leader and writes nothing returns before the data that it read are committed.
     case leaderReturnsUncommitted
     /// The leader accepts an id that the id counter had skipped, although somebody has changed the counter since then.

@@ -19,15 +19,10 @@ extension RedisClusterKeyspace {
   /// effects. It costs a round trip and a copy for each value that it reads, and a round trip for its writes. For large
   /// or busy values, use a script.
   ///
-  /// - Throws: errors of the command, and of ``run(_:)-(KeyspaceCommand<Value>)``. ``TernError/Code/conflict`` if its
-  ///   keys changed during each attempt within ``limit``.
-  @discardableResult
-  public func run<Command: CustomCommand>(_ command: Command) async throws -> Command.Output {
-    try await run(command, within: nil)
-  }
-
-  /// - Parameter limit: by default ``limit``.
-  package func run<Command: CustomCommand>(_ command: Command, within limit: Duration?) async throws -> Command.Output {
+  /// - Parameter limit: nil for the default
+  package func run<Command: CustomCommand>(_ command: Command, within limit: Duration? = nil) async throws
+    -> Command.Output
+  {
     if let scripted: any ScriptedCommand = command as? any ScriptedCommand {
       let reply: Reply = try await run(scripted.scriptCall, until: deadline(after: limit))
       return try Node.result(scripted.output(of: reply) as? Command.Output)
@@ -42,13 +37,11 @@ extension RedisClusterKeyspace {
   /// Runs a custom command at most once for `id`. The result is stored together with the command's changes, so `id`
   /// must be in the same slot as the command's keys: `{user:7}order:1`, or a key of their ``Partition``.
   ///
-  /// - Throws: the errors of ``run(_:)-(Command)``.
-  @discardableResult
-  public func run<Command: CustomCommand>(
-    _ command: Command, once id: some KeyspaceBytes, rememberedFor lifetime: Duration
+  /// - Parameter limit: nil for the default
+  func run<Command: CustomCommand>(
+    _ command: Command, once: OnceRecord, within limit: Duration?
   ) async throws -> Command.Output {
-    let once = try OnceRecord(id, lifetime: lifetime, words: try command.words())
-    let answer: RESPValue = try await ClusterTransaction.performOnce(on: self) { db in
+    let answer: RESPValue = try await ClusterTransaction.performOnce(on: self, within: limit) { db in
       try Self.converting { try once.answer(in: db) { try ExactForm.answer(try command.run(db)) } }
     }
     return try CommandValue.output(Command.Output.self, in: Reply(answer), of: Command.name)

@@ -1,10 +1,10 @@
 internal import Synchronization
 internal import TernEngine
-package import TernNode
+internal import TernNode
 internal import TernSharding
 
 /// Messages, and commands that wait.
-extension RedisClusterKeyspace: MessageSource {
+extension RedisClusterKeyspace {
   /// A channel of a ``Partition`` stays in its shard. Other messages reach all servers, where patterns and any Redis
   /// client find them.
   func routing(_ words: [[UInt8]]) -> [[UInt8]] {
@@ -16,7 +16,7 @@ extension RedisClusterKeyspace: MessageSource {
     return [Array("SPUBLISH".utf8)] + words.dropFirst()
   }
 
-  package func subscriber(for inbox: MessageInbox) async throws -> Subscriber {
+  func subscriber(for inbox: MessageInbox) async throws -> Subscriber {
     Subscriber(inbox, coder: coder, unsubscribe: try await feed(inbox, reportsGap: false))
   }
 
@@ -61,32 +61,21 @@ extension RedisClusterKeyspace: MessageSource {
 
   /// As on a follower, the task waits in this process, and then sends the command in a transaction, where it does not
   /// block. The server reports changes of the keys meanwhile. Returns null after the command's timeout.
-  func executeWaiting(_ request: KeyspaceRequest) async throws -> Reply {
+  func executeWaiting(_ request: KeyspaceRequest, within limit: Duration?) async throws -> Reply {
     var command: WaitingCommand = try WaitingCommand(request)
     let end: Duration = deadline(after: command.timeout ?? .longest)
-    try await command.resolveIDs(on: self)
+    try await command.resolveIDs(in: keyspace)
     var changes: TopicChanges?
     while true {
       try Task.checkCancellation()
       // A cancelled task still waits for the reply, which may hold the only copy of an element.
       let reply: Reply = try await Task { [request = command.request] in
-        try await self.reply(to: request, until: deadline())
+        try await self.reply(to: request, until: deadline(after: limit))
       }.value
       guard reply.isNull, uptime < end else { return reply }
       changes = changes ?? TopicChanges(command.keys.map { .key($0.array) }, on: self)
       // Also finds what changes no key, and serves a user who may not track keys.
       _ = try await changes?.next(within: min(end - uptime, .milliseconds(250)))
     }
-  }
-}
-
-extension KeyspaceLeading {
-  func executeWaiting(_ request: KeyspaceRequest) async throws -> Reply {
-    if let leader: Leader = self as? Leader { return try await leader.executeWaiting(request) }
-    if let cluster: RedisClusterKeyspace = self as? RedisClusterKeyspace {
-      return try await cluster.executeWaiting(request)
-    }
-    if let simulated = self as? any NodeLeading { return try await simulated.waitInVirtualTime(request) }
-    throw TernError(.refused, "\(Self.self) does not support commands that wait")
   }
 }

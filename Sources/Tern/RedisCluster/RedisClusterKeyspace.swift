@@ -14,7 +14,7 @@ internal import TernTLS
 ///
 /// Commands go to the server that has their keys, over one connection to each server, which all tasks share. The client
 /// follows slots that move and servers that fail over. A command that was certainly not applied is tried again until
-/// ``limit`` is over; a write that was sent and not answered throws ``TernError/Code/outcomeUnknown``.
+/// `limit` is over; a write that was sent and not answered throws ``TernError/Code/outcomeUnknown``.
 ///
 /// The keys of one command or one transaction must be in one slot: give them the same hash tag
 /// (``Namespace/tagged(_:)``). Unlike a cluster of Tern with a quorum, a cluster of Redis can lose an acknowledged
@@ -29,7 +29,7 @@ internal import TernTLS
 /// - If the server does not support one of the commands, or the user may not run it, nothing is changed. The error
 ///   names the command.
 /// - A query needs further round trips if it differs in each run of the closure, as with `Date()`. In a large bucket,
-///   hundreds of such queries can exceed ``limit``. So can a query that picks records at random from a large bucket.
+///   hundreds of such queries can exceed `limit`. So can a query that picks records at random from a large bucket.
 /// - A call with `once:` stores its id as a key. If the reply is lost and that key is missing, the call was not
 ///   applied, and the client repeats it. But if the key may have expired or been evicted, the outcome is unknown.
 ///
@@ -41,7 +41,7 @@ internal import TernTLS
 /// ``TernError/Code/configuration``, because the reservation could be evicted. A partitioned record with an id of your
 /// own has such a reservation, which also leads `get` to the record. If `get` finds no reservation under that policy,
 /// it asks all buckets. An evicted id can be given out again.
-public final class RedisClusterKeyspace: KeyspaceLeading {
+public final class RedisClusterKeyspace: Sendable {
   /// Where commands that only read are sent.
   public enum Reads: Hashable, Sendable {
     /// Reads go to the primary, which has the latest data.
@@ -51,11 +51,11 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
   }
 
   /// The coder that converts values of the program's own types to bytes and back.
-  public let coder: any ValueCoder
+  package let coder: any ValueCoder
   /// How long a call may take, including any retries.
-  public let limit: Duration
+  package let limit: Duration
   /// Where commands that only read are sent.
-  public let reads: Reads
+  package let reads: Reads
   let client: ServerClient
   /// Otherwise it is a single server, whose commands may use any keys.
   let isRedisCluster: Bool
@@ -150,7 +150,7 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
     }
   }
 
-  /// Makes the references of a type apply to removals, as a node's `collection(_:)` does.
+  /// Makes the references of a type apply to removals, as a node's `records(_:)` does.
   func declare(_ schema: any NamedSchema) {
     guard schema.hasReferences else { return }
     referring.withLock { if !$0.contains(where: { $0 === schema }) { $0.append(schema) } }
@@ -174,7 +174,7 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
 
   package var uptime: Duration { .nanoseconds(client.monotonicNanoseconds) }
 
-  /// - Parameter limit: by default ``limit``
+  /// - Parameter limit: by default `limit`
   func deadline(after limit: Duration? = nil) -> Duration { uptime + max(.zero, min(limit ?? self.limit, .longest)) }
 
   func random() -> UInt64 { state.withLock { $0.generator.next() } }
@@ -217,18 +217,20 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
   }
 
   /// Runs one command on the server that has its keys, and returns its result.
-  ///
-  /// - Throws: the command's error reply. ``TernError/Code/unavailable``: no server accepted it in time, and nothing
-  ///   was applied. ``TernError/Code/outcomeUnknown``: it was sent, and may or may not have been applied.
-  ///   ``TernError/Code/severalSlots``: its keys are in different slots, and nothing was sent.
   @discardableResult
-  public func run<Value>(_ command: KeyspaceCommand<Value>) async throws -> Value {
-    try await run(command, within: limit)
+  package func run<Value>(_ command: KeyspaceCommand<Value>, within limit: Duration? = nil) async throws -> Value {
+    let replies: [Result<Reply, TernError>] = try await replies(
+      to: [command.request], asTransaction: false, within: limit)
+    return try command.decoded(replies.first) { (try? command.request.writes(in: table)) ?? true }.get()
   }
 
-  package func run<Value>(_ command: KeyspaceCommand<Value>, within limit: Duration) async throws -> Value {
-    let replies = try await perform(batch([command.request]), until: deadline(after: limit))
-    return try decoded(command, replies.first).get()
+  /// - Parameter asTransaction: the commands run as between `MULTI` and `EXEC`, so their keys must be in one slot
+  func replies(
+    to requests: [KeyspaceRequest], asTransaction: Bool, within limit: Duration? = nil
+  ) async throws -> [Result<Reply, TernError>] {
+    var batch: ForwardedBatch = batch(requests)
+    if asTransaction { batch.isTransaction = true }
+    return try await perform(batch, until: deadline(after: limit))
   }
 
   /// - Parameter isRepeatable: a second run does no harm, so it is sent again after a lost reply
@@ -241,50 +243,6 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
   private func batch(_ requests: [KeyspaceRequest]) -> ForwardedBatch {
     ForwardedBatch(
       requests.map { $0.name == "PUBLISH" ? KeyspaceRequest(words: routing($0.words).map(Bytes.init)) : $0 }, table)
-  }
-
-  /// Always throws, because a Redis Cluster has no common log whose position a consistency token could name.
-  ///
-  /// - Throws: ``TernError/Code/refused``. Nothing is sent.
-  @available(*, deprecated, message: "use run(_:), within ConsistencyToken.ofWrites if another instance needs a token")
-  public func runWithToken<Value>(_ command: KeyspaceCommand<Value>) async throws -> (
-    value: Value, token: ConsistencyToken
-  ) {
-    throw TernError(
-      .refused, "a Redis Cluster has no common log, so there are no tokens: read from the primary (reads: .primary)")
-  }
-
-  /// Runs commands as one transaction. All their keys must be in one slot.
-  ///
-  /// - Throws: the errors of ``run(_:)-(KeyspaceCommand<Value>)``, except for errors of the commands themselves.
-  @available(*, deprecated, message: "use keyspace.pipelineResults(…), or keyspace.transaction { db in … }")
-  public func transaction<each Value>(
-    _ commands: repeat KeyspaceCommand<each Value>
-  ) async throws -> (repeat Result<each Value, TernError>) {
-    var requests: [KeyspaceRequest] = []
-    repeat requests.append((each commands).request)
-    var replies = try await replies(toTransaction: requests).makeIterator()
-    func next<One>(_ command: KeyspaceCommand<One>) -> Result<One, TernError> { decoded(command, replies.next()) }
-    return (repeat next(each commands))
-  }
-
-  /// Runs an array of commands as one transaction, and returns a result for each. All their keys must be in one slot.
-  @available(*, deprecated, message: "use keyspace.pipelineResults(…), or keyspace.transaction { db in … }")
-  public func transaction<Value>(_ commands: [KeyspaceCommand<Value>]) async throws -> [Result<Value, TernError>] {
-    guard !commands.isEmpty else { return [] }
-    return zip(commands, try await replies(toTransaction: commands.map(\.request))).map { decoded($0, $1) }
-  }
-
-  func replies(toTransaction requests: [KeyspaceRequest]) async throws -> [Result<Reply, TernError>] {
-    var batch: ForwardedBatch = batch(requests)
-    batch.isTransaction = true
-    return try await perform(batch)
-  }
-
-  private func decoded<Value>(_ command: KeyspaceCommand<Value>, _ reply: Result<Reply, TernError>?) -> Result<
-    Value, TernError
-  > {
-    command.decoded(reply) { (try? command.request.writes(in: table)) ?? true }
   }
 }
 
@@ -302,7 +260,3 @@ enum ClientCertificates {
     }
   }
 }
-
-/// The former name of ``RedisClusterKeyspace``. It did not distinguish a Redis Cluster from a cluster of Tern nodes.
-@available(*, deprecated, renamed: "RedisClusterKeyspace")
-public typealias ClusterKeyspace = RedisClusterKeyspace

@@ -100,13 +100,6 @@ extension KeyspaceRequest {
   }
 }
 
-extension Node {
-  /// For commands that another node runs, and those that wait.
-  func checkSlots(_ commands: [KeyspaceRequest]) throws(TernError) {
-    try closures.slotCheck.check(commands, in: host.commandTable, warn: { closures.tell($0) })
-  }
-}
-
 extension SlowCallLog {
   /// Someone wants to know the keys of closures.
   @inline(__always)

@@ -20,11 +20,3 @@ package struct CallSite: Sendable, CustomStringConvertible {
     "Tern/", "TernServices/", "TernSearch/", "TernJSON/", "TernHummingbird/", "TernConsole/",
   ]
 }
-
-extension KeyspaceRequest {
-  /// Notes where the program has written the command, for ``SlotCheck``.
-  consuming func at(_ fileID: StaticString, _ line: UInt) -> KeyspaceRequest {
-    site = CallSite(fileID, line)
-    return self
-  }
-}

@@ -6,7 +6,7 @@ package import TernEngine
   public import Foundation
 #endif
 
-/// One database of a node inside a ``Node/read(database:fileID:line:_:)``, or of a ``Snapshot``. Nothing changes while
+/// One database of a node inside a read closure, or of a ``Snapshot``. Nothing changes while
 /// the closure runs. A reader cannot leave its closure.
 ///
 /// Every command that reads is a method, named as in valkey-swift (``KeyspaceReading``). The methods that this type
@@ -27,13 +27,10 @@ public struct Reader: ~Copyable {
     self.coder = coder
   }
 
-  /// The string at `key`, or nil if there is none. O(1).
-  ///
-  /// - Throws: ``TernError/Code/wrongType`` if the key holds another kind of value, ``TernError/Code/notConvertible``
-  ///   if its bytes cannot be read as `Value`.
+  @_documentation(visibility: internal)
   @inlinable
-  public borrowing func get<Value: KeyspaceValue>(
-    _ key: some KeyspaceBytes, as type: Value.Type = Value.self
+  public borrowing func _string<Value: KeyspaceValue>(
+    at key: some KeyspaceBytes, as type: Value.Type
   ) throws(TernError) -> Value? {
     let direct = self.direct
     return try Search.value(at: key) { (name, take) throws(TernError) in try direct.get(name, take) }

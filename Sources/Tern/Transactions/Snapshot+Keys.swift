@@ -1,26 +1,7 @@
 internal import TernEngine
 
-/// The six classic kinds of values. No case will ever be added to this enum.
-///
-/// Values of other types, such as Bloom filters, appear as `string`, with the payload of `DUMP` as their content.
-/// ``KeyspaceType`` tells them apart.
-public enum ValueKind: String, Hashable, Sendable, CaseIterable {
-  /// A string, which holds bytes or a number.
-  case string
-  /// A list, which holds elements in order.
-  case list
-  /// A set, which holds each member once.
-  case set
-  /// A sorted set, which holds members with scores. Redis calls it `zset`.
-  case sortedSet = "zset"
-  /// A hash, which holds fields with values.
-  case hash
-  /// A stream, which holds entries with ids.
-  case stream
-}
-
-/// The whole value of a key. A value whose type is not a ``ValueKind`` appears as `string`, with the payload of `DUMP`,
-/// which `RESTORE` accepts.
+/// The whole value of a key. A value of any other type, such as a Bloom filter, appears as `string`, with the payload
+/// of `DUMP`, which `RESTORE` accepts.
 public enum KeyspaceContent: Hashable, Sendable {
   /// The bytes of a string.
   case string(Bytes)
@@ -71,18 +52,6 @@ public enum KeyspaceContent: Hashable, Sendable {
       self.fields = fields
     }
   }
-
-  /// The kind of this value.
-  public var kind: ValueKind {
-    switch self {
-    case .string: .string
-    case .list: .list
-    case .set: .set
-    case .sortedSet: .sortedSet
-    case .hash: .hash
-    case .stream: .stream
-    }
-  }
 }
 
 extension KeyspaceReading where Self: ~Copyable {
@@ -90,13 +59,13 @@ extension KeyspaceReading where Self: ~Copyable {
   public func content(of key: some KeyspaceBytes) throws(TernError) -> KeyspaceContent? {
     let key = Bytes(key)
     guard let type: KeyspaceType = try valueType(of: key) else { return nil }
-    switch type.kind {
-    case .string, nil: return try command(type == .string ? "GET" : "DUMP", key).bytes.map(KeyspaceContent.string)
+    switch type {
     case .list: return .list(try command("LRANGE", key, 0, -1).asBytesArray())
     case .set: return .set(try command("SMEMBERS", key).asBytesArray())
     case .hash: return .hash(try command("HGETALL", key).asFields())
     case .sortedSet: return .sortedSet(try command("ZRANGE", key, 0, -1, "WITHSCORES").asScored())
     case .stream: return .stream(try command("XRANGE", key, "-", "+").asStreamEntryArray())
+    default: return try command(type == .string ? "GET" : "DUMP", key).bytes.map(KeyspaceContent.string)
     }
   }
 }
@@ -108,8 +77,6 @@ extension Snapshot {
     public let key: Bytes
     /// The type of the key's value.
     public let type: KeyspaceType
-    /// The kind of the key's ``content``.
-    public let kind: ValueKind
     /// When the key expires, in milliseconds since 1970; nil if it does not.
     public let expiresAtUnixMilliseconds: Int64?
     let database: Int
@@ -165,7 +132,7 @@ extension Snapshot {
           let type: KeyspaceType = KeyspaceType(rawValue: "\(entry.typeName)")
           found.append(
             Item(
-              key: Bytes(Array(entry.keyBytes)), type: type, kind: type.kind ?? .string,
+              key: Bytes(Array(entry.keyBytes)), type: type,
               expiresAtUnixMilliseconds: entry.expiry,
               database: items.database, snapshot: items.snapshot))
         }

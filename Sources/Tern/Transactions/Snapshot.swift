@@ -3,8 +3,9 @@ internal import TernDrivers
 internal import TernEngine
 internal import TernNode
 
-/// The whole keyspace as it was at one moment. It never changes, whatever is written later. ``Node/snapshot()`` creates
-/// one in O(1). It can be read from any thread, without the node's lock. Keys that expire later stay in it.
+/// The whole keyspace as it was at one moment. It never changes, whatever is written later. A keyspace takes
+/// one in O(1) (``TernKeyspace/snapshot(fileID:line:)``). It can be read from any thread, without the node's lock. Keys
+/// that expire later stay in it.
 ///
 /// A snapshot keeps old versions of changed data, so its memory grows with the writes after it was taken. That memory
 /// is released in small steps after the last reference is gone.
@@ -63,7 +64,7 @@ public final class Snapshot: Sendable {
     let reader = try Reader(engine, database, coder: owner.coder)
     engine.beginHostTransaction(isUndoable: false)
     defer { engine.commitHostTransaction() }
-    return try engine.runDiscardably { try body(reader) }
+    return try ClosureRun(engine).perform { try body(reader) }
   }
 
   private func viewUnderLock() -> Engine {
@@ -79,36 +80,17 @@ public final class Snapshot: Sendable {
 extension Snapshot: KeyspaceReading {
   /// Runs a command that reads, on database 0.
   public func execute(_ request: KeyspaceRequest) throws(TernError) -> Reply {
-    do {
-      return try read { try $0.execute(request) }
-    } catch let error as TernError {
-      throw error
-    } catch {
-      throw TernError(.other, "\(error)")
-    }
+    try readDatabase0 { db throws(TernError) in try db.execute(request) }
   }
 
-  /// The string at `key` in database 0 as a `Value`, or nil if there is none. See ``Reader/get(_:as:)``.
-  public func get<Value: KeyspaceValue>(_ key: some KeyspaceBytes, as type: Value.Type = Value.self) throws -> Value? {
-    try read { try $0.get(key, as: type) }
+  @_documentation(visibility: internal)
+  public func _string<Value: KeyspaceValue>(at key: some KeyspaceBytes, as type: Value.Type) throws(TernError) -> Value?
+  {
+    try readDatabase0 { db throws(TernError) in try db._string(at: key, as: type) }
   }
 
-  /// The decoded value at `key`; nil if there is none. See ``Reader/get(_:)``.
-  public func get<Value: Decodable>(_ key: Key<Value>) throws -> Value? { try read { try $0.get(key) } }
-}
-
-extension Node {
-  /// Takes a snapshot, which is a consistent view of the whole keyspace. O(1), whatever the keyspace's size.
-  ///
-  /// - Throws: ``TernError/Code/loading``, ``TernError/Code/notRunning``, ``TernError/Code/reentrant``.
-  public func snapshot() throws(TernError) -> Snapshot {
-    if closures.obstacles.isOn {
-      closures.obstacles.noteMissing("snapshots of the node", advice: "use node.keyspace.read")
-    }
-    let (source, context) = try enterTyped(writes: false, isUndoable: false) { engine in
-      (engine.takeSnapshot(), engine.snapshotContext)
-    }
-    return Snapshot(NodeFeedHost(node: self), source, context)
+  private func readDatabase0<Value>(_ body: (borrowing Reader) throws(TernError) -> Value) throws(TernError) -> Value {
+    do { return try read(body) } catch { throw error as? TernError ?? TernError(.other, "\(error)") }
   }
 }
 

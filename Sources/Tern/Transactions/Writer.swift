@@ -6,7 +6,7 @@ package import TernEngine
   public import Foundation
 #endif
 
-/// One database of a node inside a ``Node/write(database:fileID:line:_:)-q74t``. Everything that the closure does is
+/// One database of a node inside a transaction. Everything that the closure does is
 /// one transaction, for clients, the log and replicas; if the closure throws, it is undone. A writer cannot leave its
 /// closure.
 ///
@@ -41,13 +41,12 @@ public struct Writer: ~Copyable {
 
   // MARK: reading
 
-  /// The string at `key` as a `Value`, or nil if there is none. The result includes what the closure has written so
-  /// far. See ``Reader/get(_:as:)``.
+  @_documentation(visibility: internal)
   @inlinable
-  public borrowing func get<Value: KeyspaceValue>(
-    _ key: some KeyspaceBytes, as type: Value.Type = Value.self
+  public borrowing func _string<Value: KeyspaceValue>(
+    at key: some KeyspaceBytes, as type: Value.Type
   ) throws(TernError) -> Value? {
-    try reader.get(key, as: type)
+    try reader._string(at: key, as: type)
   }
 
   /// Calls `body` with the bytes of the string at `key`, without copying them, and returns its result; nil if there is
@@ -97,16 +96,19 @@ public struct Writer: ~Copyable {
 
   // MARK: strings
 
-  /// Sets `key` to `value`, replacing a value of any kind. Without `expiresIn` it does not expire. O(1).
-  ///
-  /// - Throws: ``TernError/Code/other`` if `expiresIn` is not positive.
+  @_documentation(visibility: internal)
   @inlinable
-  public borrowing func set(
-    _ key: some KeyspaceBytes, _ value: some KeyspaceBytes, expiresIn lifetime: Duration? = nil
+  public borrowing func _setString(
+    _ value: some KeyspaceBytes, at key: some KeyspaceBytes, expiresIn lifetime: Duration?
   ) throws(TernError) {
     try key.withKeyspaceBytes { (key) throws(TernError) in
       try value.withKeyspaceBytes { (value) throws(TernError) in try changing(key).set(key, value, lifetime) }
     }
+  }
+
+  @_documentation(visibility: internal)
+  public borrowing func _updateString(at key: Bytes, _ change: (Bytes?) throws -> Bytes?) throws {
+    if let new: Bytes = try change(try _string(at: key, as: Bytes.self)) { try replace(key, new) } else { delete(key) }
   }
 
   /// As `set`, but the key keeps its lifetime.

@@ -21,14 +21,13 @@ extension UUID: KeyspaceValue {
     try uuidString.withKeyspaceBytes(body)
   }
 
-  /// Parses a UUID in upper or lower case. Returns nil if the bytes are not the text of a UUID.
+  /// Parses a UUID in upper or lower case, also in the quotes of JSON. Returns nil if the bytes are not such a text.
   public init?(keyspaceBytes bytes: UnsafeRawBufferPointer) {
     guard let text = String(keyspaceBytes: bytes) else { return nil }
-    self.init(uuidString: text)
+    let isQuoted: Bool = text.hasPrefix("\"") && text.hasSuffix("\"")
+    self.init(uuidString: isQuoted ? String(text.dropFirst().dropLast()) : text)
   }
 }
 
 extension Data: ReplyConvertible {}
 extension UUID: ReplyConvertible {}
-extension Data: _FormerlyEncodedValue {}
-extension UUID: _FormerlyEncodedValue {}

@@ -21,8 +21,6 @@ public struct KeyspaceType: RawRepresentable, Hashable, Sendable, CustomStringCo
   /// A Bloom filter. See <doc:BloomFilters>.
   public static let bloomFilter: KeyspaceType = KeyspaceType(rawValue: "MBbloom--")
 
-  /// This type as a ``ValueKind``, or nil if it is not one of the six classic kinds.
-  public var kind: ValueKind? { ValueKind(rawValue: rawValue) }
   /// The type's name, as the command `TYPE` returns it.
   public var description: String { rawValue }
 }

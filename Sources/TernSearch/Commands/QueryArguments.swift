@@ -72,7 +72,7 @@ public enum FTSEARCH {
   }
 
   /// The scoring function by which a search ranks its hits.
-  public struct Scorer: KeyspaceRequestWord, Hashable, Sendable {
+  public struct Scorer: RawRepresentable, KeyspaceRequestWord, Hashable, Sendable {
     /// The scorer's name, as it is sent after `SCORER`.
     public let rawValue: String
 

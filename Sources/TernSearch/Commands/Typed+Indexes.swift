@@ -73,45 +73,6 @@ extension KeyspaceWriting where Self: ~Copyable {
   }
 }
 
-extension KeyspaceLeading {
-  /// Lists the indexes. This is the command `FT._LIST`.
-  public func ftList() async throws -> [Bytes] { try await run(.ftList()) }
-  /// Gives an index another name. This is the command `FT.ALIASADD`.
-  public func ftAliasadd(alias: some KeyspaceBytes, index: some KeyspaceBytes) async throws {
-    try await run(.ftAliasadd(alias: alias, index: index))
-  }
-  /// Removes an alias. This is the command `FT.ALIASDEL`.
-  public func ftAliasdel(alias: some KeyspaceBytes) async throws { try await run(.ftAliasdel(alias: alias)) }
-  /// Makes an alias refer to an index. This is the command `FT.ALIASUPDATE`.
-  public func ftAliasupdate(alias: some KeyspaceBytes, index: some KeyspaceBytes) async throws {
-    try await run(.ftAliasupdate(alias: alias, index: index))
-  }
-  /// Removes a cursor. This is the command `FT.CURSOR DEL`.
-  public func ftCursorDel(index: some KeyspaceBytes, cursorId: Int) async throws {
-    try await run(.ftCursorDel(index: index, cursorId: cursorId))
-  }
-  /// Returns the next rows of a cursor. This is the command `FT.CURSOR READ`.
-  public func ftCursorRead(index: some KeyspaceBytes, cursorId: Int, count: Int? = nil) async throws -> AggregateRows {
-    try await run(.ftCursorRead(index: index, cursorId: cursorId, count: count))
-  }
-  /// Removes an index, and with DD its documents. This is the command `FT.DROPINDEX`.
-  public func ftDropindex(indexName: some KeyspaceBytes, dd: Bool = false) async throws {
-    try await run(.ftDropindex(indexName: indexName, dd: dd))
-  }
-  /// Shows how a query is understood. This is the command `FT.EXPLAIN`.
-  public func ftExplain(index: some KeyspaceBytes, query: some KeyspaceBytes, options: [Bytes] = []) async throws
-    -> Bytes
-  { try await run(.ftExplain(index: index, query: query, options: options)) }
-  /// Describes an index. This is the command `FT.INFO`.
-  public func ftInfo(indexName: some KeyspaceBytes) async throws -> SearchIndexInfo {
-    try await run(.ftInfo(indexName: indexName))
-  }
-  /// Lists the tags of a field. This is the command `FT.TAGVALS`.
-  public func ftTagvals(index: some KeyspaceBytes, fieldName: some KeyspaceBytes) async throws -> [Bytes] {
-    try await run(.ftTagvals(index: index, fieldName: fieldName))
-  }
-}
-
 extension KeyspaceCommand {
   /// Lists the indexes. This is the command `FT._LIST`.
   public static func ftList() -> Self where Value == [Bytes] { Self(.init("FT._LIST")) { try $0.asBytesArray() } }

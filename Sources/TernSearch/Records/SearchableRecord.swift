@@ -11,7 +11,7 @@ internal import TernVectors
 /// }
 /// ```
 ///
-/// `collection(_:)` declares the search fields along with the record's other indexes. Each node builds its own search
+/// `records(_:)` declares the search fields along with the record's other indexes. Each node builds its own search
 /// index, which is neither saved to disk nor visible to Redis clients.
 public protocol SearchableRecord: Record, _SearchedRecord {
   /// The record's searchable fields; at most 64. Create them with ``text(_:weight:stems:)`` and

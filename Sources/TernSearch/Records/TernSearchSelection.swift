@@ -8,9 +8,9 @@ extension TernRecords where Value: SearchableRecord {
     _ text: String, in fields: [PartialKeyPath<Value>] = [], matching: WordMatching = .allWords,
     completesLastWord: Bool = false, typos: Int = 0
   ) -> TernSearchSelection<Value> {
-    let base: SearchSelection<Value> = collection.search(
+    let query: SearchQuery<Value> = Value.search(
       text, in: fields, matching: matching, completesLastWord: completesLastWord, typos: typos)
-    return TernSearchSelection(base: base, consistency: consistency)
+    return TernSearchSelection(collection: self, query: query)
   }
 
   /// Returns a search for the records that have a vector in `field`, ranked by their distance from `vector`, nearest
@@ -18,7 +18,7 @@ extension TernRecords where Value: SearchableRecord {
   public func nearest(
     _ field: KeyPath<Value, some SearchableVector>, to vector: [Float], efRuntime: Int? = nil
   ) -> TernSearchSelection<Value> {
-    TernSearchSelection(base: collection.nearest(field, to: vector, efRuntime: efRuntime), consistency: consistency)
+    TernSearchSelection(collection: self, query: Value.nearest(field, to: vector, efRuntime: efRuntime))
   }
 }
 
@@ -27,22 +27,20 @@ extension TernRecords where Value: SearchableRecord {
 /// The search reads a snapshot, so it does not block other calls, and it ends when its task is cancelled. It never
 /// returns a partial result.
 public struct TernSearchSelection<Value: SearchableRecord>: Sendable {
-  fileprivate let base: SearchSelection<Value>
-  fileprivate let consistency: ReadConsistency
-
+  fileprivate let collection: TernRecords<Value>
   /// This search as a query that you can run with the `db` of a closure, or on a snapshot.
-  public var query: SearchQuery<Value> { base.query }
+  public let query: SearchQuery<Value>
 
   /// Narrows the search to the records that also meet `condition`. The condition is applied before the best records are
   /// chosen. Declare an index for the condition: without an index, every record that the search considers must be
   /// decoded.
   public func `where`(_ condition: RecordCondition<Value>) -> TernSearchSelection {
-    TernSearchSelection(base: base.where(condition), consistency: consistency)
+    TernSearchSelection(collection: collection, query: query.where(condition))
   }
 
   /// Returns a search that leaves out the records that this instance cannot read, instead of throwing an error.
   public func skippingUnreadable() -> TernSearchSelection {
-    TernSearchSelection(base: base.skippingUnreadable(), consistency: consistency)
+    TernSearchSelection(collection: collection, query: query.skippingUnreadable())
   }
 
   /// Returns a search that ranks this search's records by the distance of their `field` from `vector`, nearest first.
@@ -50,7 +48,7 @@ public struct TernSearchSelection<Value: SearchableRecord>: Sendable {
   public func nearest(
     _ field: KeyPath<Value, some SearchableVector>, to vector: [Float], efRuntime: Int? = nil
   ) -> TernSearchSelection {
-    TernSearchSelection(base: base.nearest(field, to: vector, efRuntime: efRuntime), consistency: consistency)
+    TernSearchSelection(collection: collection, query: query.nearest(field, to: vector, efRuntime: efRuntime))
   }
 
   /// Runs the search, and returns up to `count` records, best first. Records that rank equally have the same order on
@@ -62,6 +60,10 @@ public struct TernSearchSelection<Value: SearchableRecord>: Sendable {
   public func best(
     _ count: Int, skipping offset: Int = 0, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> SearchHits<Value> {
-    try await base.best(count, skipping: offset, consistency, fileID: fileID, line: line)
+    let meter: CallMeter? = collection.meter(.search, fileID, line)
+    defer { withExtendedLifetime(collection) { meter?.end() } }
+    return try await collection.host.query(collection.consistency) { db in
+      try meter.run(in: db) { try $0.best(count, of: query, skipping: offset) }
+    }
   }
 }

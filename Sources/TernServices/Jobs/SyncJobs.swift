@@ -17,8 +17,8 @@ package struct JobResult: Codable, Hashable, Sendable {
   /// In milliseconds.
   package var pause = 0
   package var error: Bytes?
-  /// With `failed`: the worker could not decode the job. It is not an ending of its own, which a leader of 0.7.0 would
-  /// refuse.
+  /// With `failed`: the worker could not decode the job. It is a flag rather than a case of `Ending`, because a
+  /// leader of 0.7.0 would refuse a new case.
   package var isUnreadable: Bool?
 
   package init(id: Int, attempt: Int, ending: Ending, pause: Int = 0, error: Bytes? = nil) {

@@ -2,10 +2,17 @@ internal import Tern
 
 /// Reads this instance's own data, and sends commands to its leader.
 struct NodeServiceStore: ServiceStore {
-  let store: any KeyspaceTransacting
+  private let instance: any Instance
+  /// It has the default options, whichever copy the program has passed to the services.
+  let keyspace: TernKeyspace
+
+  init(_ instance: any Instance, at location: DataLocation) {
+    self.instance = instance
+    keyspace = TernKeyspace(location)
+  }
 
   /// nil in a `SimulatedCluster`.
-  private var node: Node? { store as? Node }
+  private var node: Node? { keyspace.node }
 
   var clock: TaskClock { node?.clock ?? .system }
   var types: TypeRegistry? { node?.types }
@@ -17,30 +24,36 @@ struct NodeServiceStore: ServiceStore {
   ) async throws
     -> Value
   {
-    guard let node else { return try await body(self) }
-    return try await node.leader.following(
-      { try await body(self) }, there: { try await body(ClusterServiceStore(cluster: $0)) })
+    try await keyspace.route { _ in
+      try await body(self)
+    } there: { cluster in
+      try await body(ClusterServiceStore(cluster: cluster))
+    }
   }
 
   func run<Command: CustomCommand>(_ command: Command, within limit: Duration?, durability: Node.Durability?)
     async throws -> Command.Output
   {
-    try await Self.leader(of: store, limit, durability).run(command)
+    var store: TernKeyspace = keyspace
+    store.options.timeLimit = limit
+    store.options.durability = durability
+    return try await store.perform(command, once: nil)
   }
 
   nonisolated(nonsending) func string(at key: Bytes) async throws -> Bytes? {
-    try await read { try $0.get(key, as: Bytes.self) }
+    try await peek { try $0.get(key, as: Bytes.self) }
   }
 
   nonisolated(nonsending) func entry(for key: Bytes, tags: [String], inCache name: Bytes) async throws -> (
     CacheEntry?, Int64
   ) {
-    try await store.read(.leader) { db in (try db.cacheEntry(CacheKeys(name), key), db.unixMilliseconds) }
+    try await instance.read(.leader, within: nil, target: ReadTarget(database: 0)) { db in
+      (try db.cacheEntry(CacheKeys(name), key), db.unixMilliseconds)
+    }
   }
 
   nonisolated(nonsending) func use(_ session: UseSession) async throws -> Bytes? {
-    let leader: (any NodeLeading)? = node?.leader ?? Self.leader(of: store, nil, nil) as? any NodeLeading
-    switch try await leader?.readHere({ try session.look(in: $0) }) {
+    switch try await instance.readHere(database: 0, within: instance.defaultTimeLimit, { try session.look(in: $0) }) {
     case .final(let value)?: return value
     case .needsRenewal(let value)? where ShortcutPlants.has(.sessionSkipsRenewal): return value
     case .needsRenewal?, nil: return try await run(session, within: nil, durability: nil)
@@ -48,7 +61,7 @@ struct NodeServiceStore: ServiceStore {
   }
 
   nonisolated(nonsending) func status(of keys: JobKeys, withWorkers: Bool) async throws -> QueueStatus {
-    try await read { try QueueStatus(keys, withWorkers: withWorkers, in: $0) }
+    try await peek { try QueueStatus(keys, withWorkers: withWorkers, in: $0) }
   }
 
   nonisolated(nonsending) func observe(_ keys: [Bytes], changed: @escaping @Sendable (Int) -> Void) async throws
@@ -59,7 +72,7 @@ struct NodeServiceStore: ServiceStore {
   }
 
   nonisolated(nonsending) func expendability() async throws -> Expendability {
-    guard let node else { return (store as? any ClusterInstance)?.expendability ?? .expendable }
+    guard let node else { return instance.expendability }
     return try await node.whenUnlocked { node.expendability }
   }
 
@@ -70,7 +83,7 @@ struct NodeServiceStore: ServiceStore {
     // One read for each lane, as a simulation's `slotCheck` demands.
     var statuses: [LaneStatus] = []
     for lane in isRound ? Array(lanes.indices) : try await changes.next(of: lanes, in: self) {
-      let (status, workers): (QueueStatus, [Bytes: Bytes]) = try await read { db in
+      let (status, workers): (QueueStatus, [Bytes: Bytes]) = try await peek { db in
         (try QueueStatus(lanes[lane], withWorkers: false, in: db), isRound ? try db.hgetall(lanes[lane].workers) : [:])
       }
       changes.dueTimes[lane] = status.dueIn.map { clock.uptime + $0 }
@@ -80,14 +93,10 @@ struct NodeServiceStore: ServiceStore {
   }
 
   /// For polls. The task is suspended while the node is busy.
-  private nonisolated(nonsending) func read<Value>(_ body: (borrowing Reader) throws -> Value) async throws -> Value {
-    guard let node else { return try store.read(database: 0, fileID: #fileID, line: #line, body) }
-    return try await node.whenUnlocked { try node.peek(body) }
-  }
-
-  private static func leader(of store: some KeyspaceTransacting, _ limit: Duration?, _ durability: Node.Durability?)
-    -> any KeyspaceLeading
-  {
-    store.leader(database: 0, within: limit, durability: durability)
+  nonisolated(nonsending) func peek<Value: Sendable>(
+    within limit: Duration? = nil, _ body: (borrowing Reader) throws -> Value
+  ) async throws -> Value {
+    guard let node else { return try await instance.read(.local, within: nil, target: ReadTarget(database: 0), body) }
+    return try await node.whenUnlocked(until: limit.map { clock.now + $0 }) { try node.peek(body) }
   }
 }

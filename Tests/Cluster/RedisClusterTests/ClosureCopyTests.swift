@@ -14,8 +14,8 @@ import Testing
   @Test func `no run gets a value that has not existed`() throws {
     try ModelWorld(seed: 1).run { world in
       let writer = try await world.connect().store
-      try await writer.collection(Plain.self).insert(Plain(id: 1, owner: "ada", rank: 7))
-      try await writer.collection(Owned.self).insert(Owned(id: 1, owner: "ada", rank: 8))
+      try await writer.records(Plain.self).insert(Plain(id: 1, owner: "ada", rank: 7))
+      try await writer.records(Owned.self).insert(Owned(id: 1, owner: "ada", rank: 8))
       let ada = Partition("ada")
       try await writer.set(ada["stock"], 5)
       try await writer.run(.rpush(ada["list"], elements: ["a"]))
@@ -86,8 +86,8 @@ import Testing
   @Test func `a count after an upsert has that record once, in its new place`() throws {
     try ModelWorld(seed: 1).run { world in
       let store = try await world.connect().store
-      let stored = try await store.collection(Owned.self).insert { Owned(id: $0, owner: "ada", rank: 1) }
-      try await store.collection(Owned.self).insert(Owned(id: 1, owner: "ada", rank: 2))
+      let stored = try await store.records(Owned.self).insert { Owned(id: $0, owner: "ada", rank: 1) }
+      try await store.records(Owned.self).insert(Owned(id: 1, owner: "ada", rank: 2))
       let own = Owned.where(\.owner == "ada")
       for (id, countsFirst) in [(stored.id, false), (1, false), (stored.id, true), (1, true)] {
         try await store.transaction { db in
@@ -110,7 +110,7 @@ import Testing
   @Test(.serialized, arguments: testSeeds(1...2))
   func `of several partitions that race for an id, all but one get a duplicate`(seed: UInt64) throws {
     try ModelWorld(seed: seed).run { world in
-      var stores: [RedisClusterKeyspace] = []
+      var stores: [TernKeyspace] = []
       for _ in 0..<3 { stores.append(try await world.connect().store) }
       for id in 1...10 {
         let codes = await withTaskGroup(of: TernError.Code?.self) { group in
@@ -194,14 +194,14 @@ import Testing
   @Test func `a hundred records with ids and unique values of their own take a few round trips`() throws {
     try ModelWorld(seed: 1).run { world in
       let (store, process) = try await world.connect()
-      let items = store.collection(Owned.self)
+      let items = store.records(Owned.self)
       try await items.insert(Owned(id: 0, owner: "ada", rank: 0, mail: "m0"))
       let before = process.roundTrips
       try await store.transaction { db in
         for id in 1...100 { try db.insert(Owned(id: id, owner: "ada", rank: 0, mail: "m\(id)")) }
       }
       #expect(process.roundTrips - before <= 4)
-      #expect(try await items.get(Array(0...100), .leader).allSatisfy { $0 != nil })
+      #expect(try await items.get(Array(0...100)).allSatisfy { $0 != nil })
     }
   }
 }

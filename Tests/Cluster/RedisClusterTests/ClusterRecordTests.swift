@@ -18,15 +18,15 @@ import Testing
 
   @Test func `random writes and queries give the results of a node, while slots move`() async throws {
     let cluster = try RedisCluster(hasReplicas: false)
-    let store = try await RedisClusterKeyspace(cluster.addresses)
+    let store = try await RedisClusterKeyspace(cluster.addresses).keyspace
     try await compare(ByID.self, on: store, cluster)
     try await compare(ByOwner.self, on: store, cluster)
     #expect(try cluster.primaries.allSatisfy { try $0.call("KEYS", "{~*}item:*").elements?.isEmpty == false })
     let server = try RedisServer(port: try FreePorts.one())
-    try await compare(ByOwner.self, on: try await RedisClusterKeyspace(["127.0.0.1:\(server.port)"]), nil)
+    try await compare(ByOwner.self, on: try await RedisClusterKeyspace(["127.0.0.1:\(server.port)"]).keyspace, nil)
   }
 
-  private func compare<Way: Spreading>(_ way: Way.Type, on store: RedisClusterKeyspace, _ cluster: RedisCluster?)
+  private func compare<Way: Spreading>(_ way: Way.Type, on store: TernKeyspace, _ cluster: RedisCluster?)
     async throws
   {
     var trial = RecordTrial<Way>(seed: 7)
@@ -47,7 +47,7 @@ import Testing
       guard number % 30 == 29, let cluster, let key = try await names().first else { continue }
       nonisolated(unsafe) var count: Task<Int, any Error>?
       try await cluster.move(slotOf: String(key), to: number / 30) {
-        count = Task { try await store.collection(Item<Way>.self).count(.leader) }
+        count = Task { try await store.records(Item<Way>.self).count() }
       }
       if let count { #expect(try await count.value == names().count) }
     }
@@ -86,14 +86,15 @@ import Testing
 
   @Test func `records of an earlier release and of another version are indexed before a query answers`() async throws {
     let cluster = try RedisCluster(hasReplicas: false)
-    let store = try await RedisClusterKeyspace(cluster.addresses)
+    let store = try await RedisClusterKeyspace(cluster.addresses).keyspace
     for i in 0..<300 { _ = try cluster.ask("SET", "note:\(i)", #"{"id":"\#(i)","text":"t\#(i % 3)"}"#, "EX", "1000") }
     for i in 0..<300 { _ = try cluster.ask("SET", "{shop}note:\(i)", #"{"id":\#(i),"text":"t\#(i % 3)"}"#) }
     _ = try cluster.ask("SET", "note:count", "7")
-    let (notes, next) = (store.collection(Note.self), store.collection(NextNote.self))
-    #expect(try await notes.where(\.text == "t1").count(.leader) == 100)
-    #expect(try await store.collection(ShopNote.self).where(\.text == "t1").count(.leader) == 100)
-    #expect(try await store.run(.ttl(try notes.key(of: "5"))) > 900 && cluster.ask("GET", "note:count").text == "7")
+    let (notes, next) = (store.records(Note.self), store.records(NextNote.self))
+    #expect(try await notes.where(\.text == "t1").count() == 100)
+    #expect(try await store.records(ShopNote.self).where(\.text == "t1").count() == 100)
+    #expect(
+      try await store.run(.ttl(try await notes.key(of: "5"))) > 900 && cluster.ask("GET", "note:count").text == "7")
     #expect(
       try cluster.ask("EXISTS", "note:5").integerValue == 0 && cluster.ask("EXISTS", "{shop}note:5").integerValue == 1)
 
@@ -101,27 +102,27 @@ import Testing
     #expect(await code { try await next.insert(NextNote(id: "new", text: "xy")) } == .duplicate)
     try await next.insert(NextNote(id: "new", text: "three"))
     try await notes.upsert(Note(id: "5", text: "four"))
-    #expect(try await next.where(\.length == 4).all(.leader).map(\.id) == ["5"])
-    #expect(try await notes.where(\.text == "three").all(.leader).map(\.id) == ["new"])
+    #expect(try await next.where(\.length == 4).all().map(\.id) == ["5"])
+    #expect(try await notes.where(\.text == "three").all().map(\.id) == ["new"])
 
-    try await store.collection(BrokenNote.self).upsert(BrokenNote(id: "5", text: 1))
-    #expect(await code { _ = try await notes.count(.leader) } == .notConvertible)
-    #expect(try await notes.skippingUnreadable().count(.leader) == 300)
+    try await store.records(BrokenNote.self).upsert(BrokenNote(id: "5", text: 1))
+    #expect(await code { _ = try await notes.count() } == .notConvertible)
+    #expect(try await notes.skippingUnreadable().count() == 300)
     try await notes.delete("5")
-    #expect(await code { _ = try await store.collection(PartitionedNote.self).get("1", .leader) } == .configuration)
+    #expect(await code { _ = try await store.records(PartitionedNote.self).get("1") } == .configuration)
 
     // An id with a hash tag stays beside its keys, as in the earlier release, and queries say that they cannot find it.
     try await store.transaction { db in
       try db.insert(Note(id: "{u}a", text: "t"))
       try db.increment("{u}notes")
     }
-    #expect(try await notes.get("{u}a", .leader)?.text == "t" && cluster.ask("EXISTS", "note:{u}a").integerValue == 1)
+    #expect(try await notes.get("{u}a")?.text == "t" && cluster.ask("EXISTS", "note:{u}a").integerValue == 1)
     try await notes.insert(Note(id: "{v}", text: "t"))
     for id in ["{v}", "{u}a"] {
-      await #expect { try await notes.count(.leader) } throws: { "\($0)".hasPrefix("NOINDEX the id in 'note:\(id)'") }
+      await #expect { try await notes.count() } throws: { "\($0)".hasPrefix("NOINDEX the id in 'note:\(id)'") }
       try await notes.delete(id)
     }
-    #expect(try await notes.count(.leader) == 300)
+    #expect(try await notes.count() == 300)
   }
 
   private struct Delivery: PartitionedJob {
@@ -133,8 +134,8 @@ import Testing
     async throws
   {
     let cluster = try RedisCluster(hasReplicas: false)
-    let store = try await RedisClusterKeyspace(cluster.addresses)
-    let items = store.collection(Owned.self)
+    let store = try await RedisClusterKeyspace(cluster.addresses).keyspace
+    let items = store.records(Owned.self)
     var updates = items.where(\.rank > 0).order(by: \.rank).observe(limit: 2).makeAsyncIterator()
     #expect(try await updates.next()?.isEmpty == true)
     let (sharded, broadcast) = (MessageChannel<String>(Partition("ada")["news"]), MessageChannel<String>("news"))
@@ -164,7 +165,7 @@ import Testing
     try await useQueue(store, cluster)
   }
 
-  private func useQueue(_ store: RedisClusterKeyspace, _ cluster: RedisCluster) async throws {
+  private func useQueue(_ store: TernKeyspace, _ cluster: RedisCluster) async throws {
     let deliveries = Services(store).jobs(Delivery.self)
     for server in cluster.primaries { try server.call("CONFIG", "RESETSTAT") }
     for number in 0..<60 {
@@ -186,7 +187,7 @@ import Testing
     }
     let run = Task { try await worker.run() }
     try await waitUntil("all are delivered") {
-      try await store.collection(Owned.self).where(\.rank == -1).count(.leader) == 60
+      try await store.records(Owned.self).where(\.rank == -1).count() == 60
     }
     run.cancel()
     try await run.value
@@ -202,19 +203,20 @@ import Testing
   {
     let cluster = try RedisCluster(hasReplicas: false)
     let node = try Node()
-    let items = node.collection(Owned.self)
+    let items = node.keyspace.records(Owned.self)
     try node.start()
     defer { node.stop() }
     // As an earlier release has stored them, before the type had a partition key.
     for id in 1...200 {
-      try node.set("owned:\(id)", #"{"id":\#(id),"owner":"o\#(id % 9)","rank":0,"tags":[],"mail":"m\#(id)"}"#)
+      try await node.keyspace.set(
+        "owned:\(id)", #"{"id":\#(id),"owner":"o\#(id % 9)","rank":0,"tags":[],"mail":"m\#(id)"}"#)
     }
-    try node.set("tern:ids:owned", 5000)
+    try await node.keyspace.set("tern:ids:owned", 5000)
     let channel = MessageChannel<String>("news")
-    var messages = try await node.subscribe(to: channel).makeAsyncIterator()
+    var messages = try await node.keyspace.subscribe(to: channel).makeAsyncIterator()
     var updates = items.where(\.rank > 0).observe().makeAsyncIterator()
     #expect(try await updates.next()?.isEmpty == true)
-    let popped = Task { try await node.leader.blpop(keys: ["list"], timeout: 0) }
+    let popped = Task { try await node.keyspace.blpop(keys: ["list"], timeout: 0) }
     let mirror = try await node.mirror(to: cluster.addresses)
     try await items.delete(200)
     try await waitUntil("the mirror is in step") { try mirror.status.isInStep }
@@ -226,24 +228,24 @@ import Testing
     }
     try await mirror.switchOver()
 
-    #expect(try await items.count(.leader) == 199)
-    #expect(try await items.get(7, .leader)?.mail == "m7")
+    #expect(try await items.count() == 199)
+    #expect(try await items.get(7)?.mail == "m7")
     #expect(await code { try await items.insert(Owned(id: 7, owner: "other", rank: 0)) } == .duplicate)
     #expect(await code { try await items.insert(Owned(id: 900, owner: "other", rank: 0, mail: "m7")) } == .duplicate)
     let new = try await items.insert { Owned(id: $0, owner: "ada", rank: 1) }
     #expect(new.id > 5000)
     #expect(try await updates.next()?.inserted == [new])
     #expect(await messages.next() == .missed(count: nil))
-    try await node.publish("there", to: channel)
+    try await node.keyspace.publish("there", to: channel)
     #expect(await messages.next() == .message("there", channel: "news"))
-    try await node.leader.rpush("list", elements: ["x"])
+    try await node.keyspace.rpush("list", elements: ["x"])
     #expect(try await popped.value?.value == "x")
     try await items.delete(8)
     try await items.delete(9)
     try await items.insert(Owned(id: 9, owner: "bob", rank: 0, mail: "m8"))
     for server in cluster.primaries { try server.call("CONFIG", "SET", "maxmemory", "1") }
-    #expect(try await items.get(10, .leader)?.mail == "m10")
-    #expect(try await node.transaction { try $0.get(Owned.self, id: 10)?.mail } == "m10")
+    #expect(try await items.get(10)?.mail == "m10")
+    #expect(try await node.keyspace.transaction { try $0.get(Owned.self, id: 10)?.mail } == "m10")
     #expect(try await items.delete(10))
     for server in cluster.primaries { try server.call("CONFIG", "SET", "maxmemory", "0") }
     // A server that loses the claim of an id lets another partition take the id, too.
@@ -258,8 +260,10 @@ import Testing
     try await items.update(new.id) { $0.rank = 2 }
     #expect(await messages.next() == .missed(count: nil))
     #expect(try await updates.next()?.updated.map(\.rank) == [2])
-    #expect(try items.count() == 199 && items.get(8) == nil && items.get(9)?.owner == "bob")
-    #expect(["eve", "joe"].contains(try items.get(10)?.owner))
-    #expect(try node.keys(pattern: "*tern:[ic][nl]*").isEmpty)
+    #expect(try await items.count() == 199)
+    #expect(try await items.get(8) == nil)
+    #expect(try await items.get(9)?.owner == "bob")
+    #expect(["eve", "joe"].contains(try await items.get(10)?.owner))
+    #expect(try await node.keyspace.keys(pattern: "*tern:[ic][nl]*").isEmpty)
   }
 }

@@ -20,8 +20,8 @@ import Testing
   }
 
   /// Each transaction deletes a guest, and then tries to write three. It may remove them again, count, or throw.
-  private static func answers(seed: UInt64, on store: any KeyspaceLeading) async throws -> [String] {
-    let guests = store.collection(Guest.self)
+  private static func answers(seed: UInt64, on store: TernKeyspace) async throws -> [String] {
+    let guests = store.records(Guest.self)
     var random = SplitMix64(seed: seed)
     var answers: [String] = []
     func number(_ count: Int) -> Int { .random(in: 0..<count, using: &random) }
@@ -58,7 +58,7 @@ import Testing
         }
       } catch let refusal as Refusal { answers += refusal.results }
     }
-    return answers + ["\(try await guests.all(.leader))"]
+    return answers + ["\(try await guests.all())"]
   }
 
   private func expect(_ answers: [String], asOnNode seed: UInt64) async throws {
@@ -67,7 +67,7 @@ import Testing
     let node = try Node(configuration: configuration)
     try node.start()
     defer { node.stop() }
-    #expect(try await Self.answers(seed: seed, on: node.leader) == answers, "seed \(seed)")
+    #expect(try await Self.answers(seed: seed, on: node.keyspace) == answers, "seed \(seed)")
     #expect(answers.contains("duplicate") && answers.contains("written"))
   }
 
@@ -81,7 +81,7 @@ import Testing
   @Test func `a duplicate names its index, and a taken id is skipped on request`() throws {
     try ModelWorld(seed: 1).run { world in
       let store = try await world.connect().store
-      let guests = store.collection(Guest.self)
+      let guests = store.records(Guest.self)
       #expect(try await guests.insertIfAbsent(Guest(id: 1, event: 1, seat: 1, badge: 1)))
       for (id, event, seat, badge) in [(1, 1, 2, 2), (1, 2, 2, 2), (2, 1, 1, 2), (2, 2, 2, 1)] {
         let guest = Guest(id: id, event: event, seat: seat, badge: badge)
@@ -110,16 +110,16 @@ import Testing
       var id: PairID<Int, String> { PairID(guest, dish) }
     }
     try ModelWorld(seed: 1).run { world in
-      let wishes = try await world.connect().store.collection(Wish.self)
+      let wishes = try await world.connect().store.records(Wish.self)
       for isNew in [true, false] { #expect(try await wishes.insertIfAbsent(Wish(guest: 1, dish: "{soup}")) == isNew) }
-      #expect(try await wishes.where(\.dish == "{soup}").all(.leader).map(\.id) == [PairID(1, "{soup}")])
+      #expect(try await wishes.where(\.dish == "{soup}").all().map(\.id) == [PairID(1, "{soup}")])
     }
   }
 
   @Test func `a repeated count does not include a duplicate`() throws {
     try ModelWorld(seed: 1).run { world in
       let store = try await world.connect().store
-      try await store.collection(Guest.self).insert(Guest(id: 1, event: 1, seat: 1, badge: 1))
+      try await store.records(Guest.self).insert(Guest(id: 1, event: 1, seat: 1, badge: 1))
       for (id, seat, badge) in [(1, 2, 2), (2, 1, 2), (2, 2, 1)] {
         try await store.transaction { db in
           for _ in 0..<2 {
@@ -138,7 +138,7 @@ import Testing
       for n in 0..<80 where n % 4 < 3 {
         let rival = Guest(
           id: n % 4 == 0 ? n : 1000 + n, event: n % 4 == 1 ? 1 : 2, seat: n, badge: n % 4 == 2 ? n : 1000 + n)
-        try await store.collection(Guest.self).insert(rival)
+        try await store.records(Guest.self).insert(rival)
       }
       var runs = 0
       let written = try await store.transaction { db in
@@ -166,14 +166,15 @@ import Testing
         }
         try await group.waitForAll()
       }
-      #expect(try await store.collection(Guest.self).count(.leader) == 10)
+      #expect(try await store.records(Guest.self).count() == 10)
     }
   }
 
   @Test func `on a single server`() async throws {
     let server = try RedisServer(port: try FreePorts.one())
     try await expect(
-      try await Self.answers(seed: 3, on: try await RedisClusterKeyspace(["127.0.0.1:\(server.port)"])), asOnNode: 3)
+      try await Self.answers(seed: 3, on: try await RedisClusterKeyspace(["127.0.0.1:\(server.port)"]).keyspace),
+      asOnNode: 3)
     withExtendedLifetime(server) {}
   }
 }

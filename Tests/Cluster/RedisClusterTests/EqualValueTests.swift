@@ -46,8 +46,8 @@ private struct Sample: Record {
   }
 
   /// Reads, changes and finally deletes the only word.
-  private static func use(word spellings: [String], on store: any KeyspaceLeading) async throws {
-    let words = store.collection(Word.self)
+  private static func use(word spellings: [String], on store: TernKeyspace) async throws {
+    let words = store.records(Word.self)
     for word in spellings.map({ Word(text: $0) }) {
       #expect(await code { try await words.insert(word) } == .duplicate)
       #expect(await code { try await store.transaction { try $0.insert(word) } } == .duplicate)
@@ -55,32 +55,32 @@ private struct Sample: Record {
       try await store.transaction { try $0.update(word) }
       try await words.update(word.id) { $0.uses += 1 }
       #expect(try await words.expire(word.id, in: .seconds(3600)))
-      #expect(try await words.get(word.id, .leader)?.uses == 1)
+      #expect(try await words.get(word.id)?.uses == 1)
       #expect(try await store.transaction { try $0.get(Word.self, id: word.id) }?.uses == 1)
     }
-    #expect(try await words.where(\.id == "vi/" + spellings[2]).count(.leader) == 1)
+    #expect(try await words.where(\.id == "vi/" + spellings[2]).count() == 1)
     #expect(try await words.delete("vi/" + spellings[2]))
-    #expect(try await words.count(.leader) == 0)
+    #expect(try await words.count() == 0)
   }
 
   /// Refers to the only town, and deletes it.
-  private static func use(town spellings: [String], on store: any KeyspaceLeading) async throws {
-    let roads = store.collection(Road.self)
+  private static func use(town spellings: [String], on store: TernKeyspace) async throws {
+    let roads = store.records(Road.self)
     for (id, name) in spellings.enumerated() {
       try await roads.upsert(Road(id: id, from: name))
       try await store.transaction { try $0.upsert(Road(id: id + 10, to: name)) }
     }
     #expect(await code { try await roads.insert(Road(id: 20, from: spellings[1] + "x")) } == .reference)
-    #expect(try await store.collection(Town.self).delete(spellings[2]))
-    #expect(try await roads.all(.leader).map(\.to) == [nil, nil, nil])
+    #expect(try await store.records(Town.self).delete(spellings[2]))
+    #expect(try await roads.all().map(\.to) == [nil, nil, nil])
   }
 
-  private static func useNewRecords(on store: any KeyspaceLeading) async throws {
+  private static func useNewRecords(on store: TernKeyspace) async throws {
     let names = spellings("new")
-    try await store.collection(Word.self).insert(Word(text: names[1]))
+    try await store.records(Word.self).insert(Word(text: names[1]))
     try await use(word: names, on: store)
-    try await store.collection(Town.self).insert(Town(id: names[1], sign: names[1]))
-    let town = try #require(try await store.collection(Town.self).get(names[0], .leader))
+    try await store.records(Town.self).insert(Town(id: names[1], sign: names[1]))
+    let town = try #require(try await store.records(Town.self).get(names[0]))
     #expect(Bytes(town.id) == Bytes(names[0]) && Bytes(town.sign) == Bytes(names[1]))
     try await use(town: names, on: store)
   }
@@ -90,9 +90,11 @@ private struct Sample: Record {
   {
     let cluster = SimulatedCluster(seed: 1, instances: 3)
     for instance in cluster.instances {
-      _ = (instance.collection(Word.self), instance.collection(Town.self), instance.collection(Road.self))
+      _ = (
+        instance.keyspace.records(Word.self), instance.keyspace.records(Town.self), instance.keyspace.records(Road.self)
+      )
     }
-    let store: any KeyspaceLeading = try #require(cluster.instances.first { $0.isLeader == leads }).leader()
+    let store: TernKeyspace = try #require(cluster.instances.first { $0.isLeader == leads }).keyspace
     try await Self.useNewRecords(on: store)
     let names = Self.spellings("stored")
     try await store.transaction { db in
@@ -120,17 +122,19 @@ private struct Sample: Record {
     defer { node.stop() }
     let names = Self.spellings("twin")
     for i in 0...1 {
-      try node.set("{map}town:" + names[i], Bytes(JSONValueCoder().encode(Town(id: names[i], sign: "\(i)"))))
+      try await node.keyspace.set(
+        "{map}town:" + names[i], Bytes(JSONValueCoder().encode(Town(id: names[i], sign: "\(i)"))))
     }
-    let (towns, roads) = (node.collection(Town.self), node.collection(Road.self))
+    let (towns, roads) = (node.keyspace.records(Town.self), node.keyspace.records(Road.self))
     for i in 0...1 { try await roads.insert(Road(id: i, from: names[i])) }
-    #expect(try towns.get(names).map { $0?.sign } == ["0", "1", "0"])
+    #expect(try await towns.get(names).map { $0?.sign } == ["0", "1", "0"])
     try await towns.delete(names[0])
-    #expect(try roads.all().map(\.id) == [1] && roads.problems().isEmpty)
+    #expect(try await roads.all().map(\.id) == [1])
+    #expect(try await roads.problems().isEmpty)
     for name in names {
-      #expect(try towns.get(name)?.sign == "1")
-      #expect(try node.snapshot().read { try $0.get(Town.self, id: name) }?.sign == "1")
-      #expect(try towns.key(of: name) == Bytes("{map}town:" + names[1]))
+      #expect(try await towns.get(name)?.sign == "1")
+      #expect(try await node.keyspace.snapshot().read { try $0.get(Town.self, id: name) }?.sign == "1")
+      #expect(try await towns.key(of: name) == Bytes("{map}town:" + names[1]))
     }
   }
 
@@ -138,12 +142,13 @@ private struct Sample: Record {
     let node = try Node()
     try node.start()
     defer { node.stop() }
-    let samples = node.collection(Sample.self)
+    let samples = node.keyspace.records(Sample.self)
     for seconds in [1.0 / 3, -0.1, 0.9999999999, 5e6 + 1.0 / 7, 8e8 + 1.0 / 3, .infinity] as [Double] {
       let time = Date(timeIntervalSinceReferenceDate: seconds)
       try await samples.upsert(
         Sample(id: 1, time: time, level: -0.0, price: Decimal(sign: .plus, exponent: -2, significand: 100)))
-      #expect(try samples.where(\.time == time).where(\.level == 0).where(\.price == 1).count() == 1, "\(seconds)")
+      #expect(
+        try await samples.where(\.time == time).where(\.level == 0).where(\.price == 1).count() == 1, "\(seconds)")
     }
   }
 }

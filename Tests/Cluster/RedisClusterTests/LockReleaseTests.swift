@@ -7,7 +7,7 @@ import Testing
 @Suite struct LockReleaseTests {
   @Test func `a lock is free although the connection breaks during its release`() async throws {
     let server = try RedisServer(port: try FreePorts.one())
-    let store = try await RedisClusterKeyspace(["127.0.0.1:\(server.port)"], limit: .seconds(120))
+    let store = try await RedisClusterKeyspace(["127.0.0.1:\(server.port)"], limit: .seconds(120)).keyspace
     let (paused, signal) = AsyncStream<Void>.makeStream()
     let holder = Task {
       try await Services(store).withLock("a", lease: .seconds(3600)) { _ in for await _ in paused {} }

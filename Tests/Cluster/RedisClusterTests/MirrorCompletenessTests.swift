@@ -11,7 +11,7 @@ import Testing
   init() throws {
     node = try Node()
     try node.start()
-    for i in 0..<3000 { try node.set("other:\(i)", "x", expiresIn: .seconds(3600)) }
+    for i in 0..<3000 { try node.standalone().set("other:\(i)", "x", expiresIn: .seconds(3600)) }
   }
 
   private func mirror(to target: RedisServer) async throws -> Node.Mirror {
@@ -23,15 +23,15 @@ import Testing
   @Test func `a key that the target has expired is copied again when its life is extended`() async throws {
     defer { node.stop() }
     let target: RedisServer = try RedisServer(port: try FreePorts.one())
-    for key in ["session", "order"] { try node.set(key, "v", expiresIn: .seconds(1000)) }
-    _ = try node.command("HSET", "cart", "a", "1")
-    _ = try node.command("EXPIRE", "cart", "1000")
+    for key in ["session", "order"] { try await node.keyspace.set(key, "v", expiresIn: .seconds(1000)) }
+    _ = try await node.keyspace.command("HSET", "cart", "a", "1")
+    _ = try await node.keyspace.command("EXPIRE", "cart", "1000")
     _ = try await mirror(to: target)
     try target.call("DEL", "session", "order", "cart")
-    _ = try node.command("EXPIRE", "session", "5000")
-    _ = try node.command("PERSIST", "order")
-    _ = try node.command("HSET", "cart", "b", "2")
-    _ = try node.command("EXPIRE", "cart", "5000")
+    _ = try await node.keyspace.command("EXPIRE", "session", "5000")
+    _ = try await node.keyspace.command("PERSIST", "order")
+    _ = try await node.keyspace.command("HSET", "cart", "b", "2")
+    _ = try await node.keyspace.command("EXPIRE", "cart", "5000")
     try await waitUntil("they are back") {
       try target.call("EXISTS", "session", "order").integerValue == 2 && target.call("HLEN", "cart").integerValue == 2
     }
@@ -52,10 +52,11 @@ import Testing
     defer { node.stop() }
     let target: RedisServer = try RedisServer(port: try FreePorts.one())
     try target.call("ACL", "SETUSER", "default", "-restore", "-cluster", "-client|pause", "-client|tracking")
-    _ = try node.command("RPUSH", "list", "a", "b")
+    _ = try await node.keyspace.command("RPUSH", "list", "a", "b")
     let mirror: Node.Mirror = try await mirror(to: target)
     #expect(
-      try node.command("INFO", "replication").string?.contains("tern_mirror_forbidden:RESTORE,CLIENT PAUSE") == true)
+      try await node.keyspace.command("INFO", "replication").string?.contains(
+        "tern_mirror_forbidden:RESTORE,CLIENT PAUSE") == true)
     #expect(try await mirror.switchOver().keys == 3001)
   }
 
@@ -73,7 +74,7 @@ import Testing
   @Test func `a custom command with a very long effect is applied whole`() async throws {
     node.stop()
     let server: RedisServer = try RedisServer(port: try FreePorts.one())
-    let store: RedisClusterKeyspace = try await RedisClusterKeyspace(["127.0.0.1:\(server.port)"])
+    let store: TernKeyspace = try await RedisClusterKeyspace(["127.0.0.1:\(server.port)"]).keyspace
     #expect(try await store.run(Fill(count: 20_000)) == 20_000)
     #expect(try server.call("LLEN", "{t}list").integerValue == 20_000 && server.call("GET", "{t}calls").text == "1")
   }

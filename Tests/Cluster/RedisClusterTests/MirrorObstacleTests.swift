@@ -50,8 +50,8 @@ import Testing
 
   private static func started(_ configuration: Node.Configuration = Node.Configuration()) throws -> Node {
     let node: Node = try Node(configuration: configuration)
-    _ = (node.collection(Ticket.self), node.collection(Cart.self), Services(node))
-    node.register(Copy.self)
+    _ = (node.keyspace.records(Ticket.self), node.keyspace.records(Cart.self), Services(node.keyspace))
+    node.keyspace.register(Copy.self)
     try node.start()
     return node
   }
@@ -69,38 +69,33 @@ import Testing
     return "none"
   }
 
-  @available(*, deprecated)
   private func usesOfSeveralSlots(_ node: Node) -> [Use] {
     [
-      Use { try await node.transaction { db in for key in ["a", "b"] { try db.increment(key) } } },
-      Use { _ = try await node.leader.transaction(.incr("a"), .incr("b")) },
-      Use { _ = try await node.leader.mget(keys: ["a", "b"]) },
-      Use("TEST.COPY: the keys") { try await node.leader.run(Copy(from: "a", to: "b")) },
+      Use { try await node.keyspace.transaction { db in for key in ["a", "b"] { try db.increment(key) } } },
+      Use { _ = try await node.keyspace.pipelineResults(.incr("a"), .incr("b")) },
+      Use { _ = try await node.keyspace.mget(keys: ["a", "b"]) },
+      Use("TEST.COPY: the keys") { try await node.keyspace.run(Copy(from: "a", to: "b")) },
     ]
   }
 
-  @available(*, deprecated)
   private func usesOfOwnData(_ node: Node) -> [Use] {
-    let tickets: RecordCollection<Ticket> = node.collection(Ticket.self)
+    let store: TernKeyspace = node.keyspace
+    // The node may be a member, which refuses `standalone()`.
+    let data: StandaloneKeyspace = node.localData
+    let tickets: TernRecords<Ticket> = store.records(Ticket.self).with(consistency: .local)
     return [
-      Use { _ = try node.read { $0.exists("a") } },
-      Use { _ = try await node.read(.leader) { $0.exists("a") } },
-      Use { _ = try tickets.get(1) },
-      Use { _ = try tickets.where(\.owner == "ada").page(5) },
-      Use { _ = try tickets.count() },
-      Use { _ = try tickets.sum(\.rank) },
-      Use { _ = try node.mget(keys: ["a", "b"]) },
-      Use { try await node.optimistic(watching: ["a"], compute: { _ in 1 }, write: { _, _ in }) },
+      Use { _ = try data.read { $0.exists("a") } },
+      Use("MGET: a synchronous command ") { _ = try data.mget(keys: ["a", "b"]) },
+      Use("optimistic ") { try await store.optimistic(watching: ["a"], compute: { _ in 1 }, write: { _, _ in }) },
       Use { try await tickets.updateInBatches { $0.rank += 1 } },
-      Use { _ = try await node.leader(database: 1).mget(keys: ["a"]) },
-      Use { _ = try await node.transaction(database: 1) { $0.exists("a") } },
-      Use("node.get ") { _ = try node.get("a", as: Int.self) },
-      Use("node.lifetime(of:) ") { _ = try node.lifetime(of: "a") },
-      Use("snapshots ") { _ = try node.snapshot() },
-      Use("change feeds ") { _ = try node.changes() },
-      Use("tokens ") { _ = try await node.leader.runWithToken(.incr("a")) },
+      Use { _ = try await store.with(database: 1).mget(keys: ["a"]) },
+      Use { _ = try await store.with(database: 1).transaction { $0.exists("a") } },
+      Use("a synchronous get ") { _ = try data.get("a", as: Int.self) },
+      Use("a synchronous lifetime(of:) ") { _ = try data.lifetime(of: "a") },
+      Use("snapshots ") { _ = try await store.snapshot() },
+      Use("change feeds ") { _ = try await store.changes() },
       Use("a subquery in a query of 'ticket' ") {
-        _ = try await tickets.where(.oneOf(\.rank, Cart.where(.all).select(\.total))).count(.local)
+        _ = try await tickets.where(.oneOf(\.rank, Cart.where(.all).select(\.total))).count()
       },
       Use("a loop over a query of 'ticket' ") { for try await _ in tickets.where(.all) {} },
     ]
@@ -108,35 +103,37 @@ import Testing
 
   /// Uses collections, messages and all services in ways that a Redis Cluster supports.
   private func work(on node: Node, round: String) async throws {
-    let tickets: RecordCollection<Ticket> = node.collection(Ticket.self)
-    let carts: RecordCollection<Cart> = node.collection(Cart.self)
-    let services = Services(node)
+    let tickets: TernRecords<Ticket> = node.keyspace.records(Ticket.self)
+    let carts: TernRecords<Cart> = node.keyspace.records(Cart.self)
+    let services = Services(node.keyspace)
     let ticket: Ticket = try await tickets.insert { Ticket(id: $0, owner: round, rank: 0) }
     try await tickets.upsert(ticket)
     try await tickets.update(ticket.id) { $0.rank = 1 }
     try await tickets.where(\.owner == round).update { $0.rank = 2 }
-    #expect(try await node.transaction { try $0.count(of: Ticket.where(\.owner == round)) } == 1)
+    #expect(try await node.keyspace.transaction { try $0.count(of: Ticket.where(\.owner == round)) } == 1)
     try await carts.insert(Cart(id: round, total: 1))
-    #expect(try await carts.get(round, .local)?.total == 1)
-    #expect(try await tickets.page(5, .leader).isEmpty == false)
+    #expect(try await carts.with(consistency: .local).get(round)?.total == 1)
+    #expect(try await tickets.page(5).isEmpty == false)
     var updates = carts.observe().makeAsyncIterator()
     #expect(try await updates.next()?.isEmpty == false)
     try await carts.delete(round)
-    try await node.transaction(once: Partition(round)["request"]) { db in
+    try await node.keyspace.transaction(once: Partition(round)["request"]) { db in
       try db.increment(Partition(round)["count"])
       try db.insert(Ticket.self) { Ticket(id: $0, owner: round, rank: 0) }
       try db.enqueue(Mail(owner: round))
     }
-    try await node.leader.run(Copy(from: "{x}a", to: "{x}b"), once: "{x}" + round)
-    try await node.leader.eval("return redis.call('INCR', KEYS[1])", keys: ["a"])
-    _ = try await node.leader.keys(pattern: "a")
-    _ = try await node.leader.blpop(keys: ["list"], timeout: 0.01)
-    try await node.publish("news", to: MessageChannel<String>("news"))
-    _ = try node.command("INFO", "server")
+    try await node.keyspace.run(Copy(from: "{x}a", to: "{x}b"), once: "{x}" + round)
+    try await node.keyspace.eval("return redis.call('INCR', KEYS[1])", keys: ["a"])
+    _ = try await node.keyspace.keys(pattern: "a")
+    _ = try await node.keyspace.blpop(keys: ["list"], timeout: 0.01)
+    try await node.keyspace.publish("news", to: MessageChannel<String>("news"))
+    _ = try node.localData.command("INFO", "server")
     try await useKeyspace(node.keyspace, round: round)
 
     try await services.jobs(Report.self).enqueue(Report(number: 1))
-    let mails = services.jobs(Mail.self).worker { _, job in try await node.transaction { try $0.complete(job.ticket) } }
+    let mails = services.jobs(Mail.self).worker { _, job in
+      try await node.keyspace.transaction { try $0.complete(job.ticket) }
+    }
     let reports = services.jobs(Report.self).worker { _, _ in }
     let runs: [Task<Void, any Error>] = [Task { try await mails.run() }, Task { try await reports.run() }]
     try await waitUntil("the jobs are done") {
@@ -162,28 +159,26 @@ import Testing
     #expect(try await store.records(Ticket.self).where(\.owner == round).count() == 2)
   }
 
-  @available(*, deprecated)
   @Test func `each call that is listed fails after a forced switch, and the others work`() async throws {
     let cluster: RedisCluster = try RedisCluster(hasReplicas: false)
     let node: Node = try Self.started()
     defer { node.stop() }
     let uses: [Use] =
       usesOfSeveralSlots(node) + usesOfOwnData(node) + [
-        Use { try node.write { try $0.set("a", 1) } },
-        Use { _ = try await node.transaction { try $0.keys(pattern: "*") } },
-        Use { _ = try await node.transaction { try $0.count(of: Ticket.where(\.rank == 1)) } },
-        Use { try await node.write(durability: .configured) { try $0.set("a", 1) } },
-        Use { try await node.leader.eval("redis.call('INCR', KEYS[1]) redis.call('INCR', 'b')", keys: ["a"]) },
-        Use("node.increment(_:by:) ") { try node.increment("a") },
+        Use { try node.standalone().write { try $0.set("a", 1) } },
+        Use { _ = try await node.keyspace.transaction { try $0.keys(pattern: "*") } },
+        Use { _ = try await node.keyspace.transaction { try $0.count(of: Ticket.where(\.rank == 1)) } },
+        Use { try await node.keyspace.eval("redis.call('INCR', KEYS[1]) redis.call('INCR', 'b')", keys: ["a"]) },
+        Use("a synchronous increment(_:by:) ") { try node.standalone().increment("a") },
       ]
-    try await node.collection(Cart.self).insert(Cart(id: "{old}", total: 0))
+    try await node.keyspace.records(Cart.self).insert(Cart(id: "{old}", total: 0))
     // Without a mirror, nothing is noted.
     for use in uses { try await use.body() }
     let mirror: Node.Mirror = try await mirror(node, to: cluster.addresses)
     try await work(on: node, round: "before")
     #expect(try mirror.status.obstacles == [])
     #expect(await refusal(of: mirror).contains("the id in 'cart:{old}' has a hash tag"))
-    try await node.collection(Cart.self).delete("{old}")
+    try await node.keyspace.records(Cart.self).delete("{old}")
 
     for use in uses + uses { try await use.body() }
     let obstacles: [String] = try mirror.status.obstacles
@@ -196,7 +191,6 @@ import Testing
     try await work(on: node, round: "after")
   }
 
-  @available(*, deprecated)
   @Test func `slots do not matter on a single server`() async throws {
     let target: RedisServer = try RedisServer(port: try FreePorts.one())
     let node: Node = try Self.started()
@@ -204,7 +198,7 @@ import Testing
     let mirror: Node.Mirror = try await mirror(node, to: ["127.0.0.1:\(target.port)"])
     for round in ["before", "after"] {
       for use in usesOfSeveralSlots(node) { try await use.body() }
-      try await node.collection(Cart.self).insert(Cart(id: "{tag}" + round, total: 0))
+      try await node.keyspace.records(Cart.self).insert(Cart(id: "{tag}" + round, total: 0))
       #expect(try mirror.status.obstacles == [])
       if round == "before" { try await mirror.switchOver() }
     }
@@ -216,15 +210,17 @@ import Testing
     let target = try RedisServer(port: try FreePorts.one())
     let mirror = try await mirror(node, to: ["127.0.0.1:\(target.port)"])
     let keys = (0...500).map { "{a}\($0)" }
-    try await node.transaction { db in for id in 0...500 { try db.insert(Ticket(id: id, owner: "ada", rank: 0)) } }
-    try await node.transaction { db in for id in 0...500 { _ = try db.get(Ticket.self, id: id) } }
-    try await node.transaction { db in
+    try await node.keyspace.transaction { db in
+      for id in 0...500 { try db.insert(Ticket(id: id, owner: "ada", rank: 0)) }
+    }
+    try await node.keyspace.transaction { db in for id in 0...500 { _ = try db.get(Ticket.self, id: id) } }
+    try await node.keyspace.transaction { db in
       _ = try db.mget(keys: keys)
       for key in keys { _ = try db.get(key, as: Int.self) }
     }
     #expect(try mirror.status.obstacles == [])
-    try await node.transaction { db in for key in keys { _ = try db.get(key, as: Int.self) } }
-    try await node.transaction { db in for id in 1000...1500 { _ = try db.get(Ticket.self, id: id) } }
+    try await node.keyspace.transaction { db in for key in keys { _ = try db.get(key, as: Int.self) } }
+    try await node.keyspace.transaction { db in for id in 1000...1500 { _ = try db.get(Ticket.self, id: id) } }
     #expect(try mirror.status.obstacles.map { $0.contains("one by one") } == [true, true])
     withExtendedLifetime(target) {}
   }
@@ -232,16 +228,16 @@ import Testing
   @Test func `declarations and feeds from before the mirror are listed, and the list is bounded`() async throws {
     let node: Node = try Self.started()
     defer { node.stop() }
-    _ = node.collection(Line.self)
-    var changes = try node.changes().makeAsyncIterator()
-    try node.set("a", 1)
+    _ = node.keyspace.records(Line.self)
+    var changes = try await node.keyspace.changes().makeAsyncIterator()
+    try await node.keyspace.set("a", 1)
     // Until a target answers, it counts as a Redis Cluster.
     let mirror: Node.Mirror = try await node.mirror(to: ["127.0.0.1:\(try FreePorts.one())"])
     #expect(try mirror.status.obstacles.map { $0.contains(".Line: ") } == [true])
     _ = try await changes.next()
-    for id in 0..<100 { try await node.collection(Cart.self).insert(Cart(id: "{\(id)}", total: 0)) }
+    for id in 0..<100 { try await node.keyspace.records(Cart.self).insert(Cart(id: "{\(id)}", total: 0)) }
     #expect(try mirror.status.obstacles.dropFirst().map { $0.prefix(12) } == ["change feeds", "the id in 'c"])
-    for line in 1...1000 { try node.read(fileID: "Shop/Generated.swift", line: UInt(line)) { _ in } }
+    for line in 1...1000 { try node.standalone().read(fileID: "Shop/Generated.swift", line: UInt(line)) { _ in } }
     #expect(try mirror.status.obstacles.count == 27)
     #expect(try mirror.status.obstacles.contains("more places would fail than this list can hold"))
   }
@@ -258,7 +254,6 @@ import Testing
     }
   }
 
-  @available(*, deprecated)
   @Test func `a follower's calls hold back the switch through a failover, until a deploy has removed them`()
     async throws
   {
@@ -301,14 +296,15 @@ import Testing
     try await awaitList("all have reported") { $0.isEmpty }
     try await work(on: nodes[follower], round: "before")
     try await waitUntil("the follower notes") {
-      _ = try nodes[follower].exists("a")
-      return try await nodes[leader()].mirror?.status.obstacles.contains { $0.hasPrefix("node.exists ") } == true
+      _ = try nodes[follower].localData.exists("a")
+      return try await nodes[leader()].mirror?.status.obstacles.contains { $0.hasPrefix("a synchronous exists ") }
+        == true
     }
     for node in nodes { try await node.mirror(to: cluster.addresses) }
     let uses: [Use] = usesOfSeveralSlots(nodes[follower]) + usesOfOwnData(nodes[follower])
     for use in uses { try await use.body() }
-    try await nodes[follower].leader.eval("return redis.call('INCR', 'a')")
-    let expected: [String] = uses.map(\.note) + ["node.exists ", "the script uses keys that it does not name"]
+    try await nodes[follower].keyspace.eval("return redis.call('INCR', 'a')")
+    let expected: [String] = uses.map(\.note) + ["a synchronous exists ", "the script uses keys that it does not name"]
     try await awaitList("all are listed") { list in
       list.count == expected.count && expected.allSatisfy { note in list.contains { $0.contains(note) } }
     }
@@ -333,6 +329,6 @@ import Testing
     try await waitUntil("the switch succeeds") {
       await refusal(of: try #require(try await nodes[leader()].mirror)) == "none"
     }
-    #expect(try await nodes[follower].collection(Ticket.self).count(.leader) == 2)
+    #expect(try await nodes[follower].keyspace.records(Ticket.self).count() == 2)
   }
 }

@@ -21,18 +21,18 @@ import Testing
     try await waitUntil("the mirror is in step") { try mirror.status.isInStep }
   }
 
-  private func fill(_ node: Node) throws {
+  private func fill(_ db: StandaloneKeyspace) throws {
     for i in 0..<50 {
-      try node.set("string:\(i)", "value \(i)")
-      try node.rpush("list:\(i)", elements: ["a", "b", "\(i)"])
-      try node.hset("hash:\(i)", field: "f", value: "\(i)")
-      try node.sadd("set:\(i)", members: ["x", "\(i)"])
-      try node.zadd("zset:\(i)", score: Double(i) + 0.5, member: "m")
-      _ = try node.command("XADD", "stream:\(i)", "1-1", "f", "\(i)")
+      try db.set("string:\(i)", "value \(i)")
+      try db.rpush("list:\(i)", elements: ["a", "b", "\(i)"])
+      try db.hset("hash:\(i)", field: "f", value: "\(i)")
+      try db.sadd("set:\(i)", members: ["x", "\(i)"])
+      try db.zadd("zset:\(i)", score: Double(i) + 0.5, member: "m")
+      _ = try db.command("XADD", "stream:\(i)", "1-1", "f", "\(i)")
     }
-    _ = try node.command("XGROUP", "CREATE", "stream:1", "group", "0")
-    _ = try node.command("FUNCTION", "LOAD", "#!lua name=mine\nredis.register_function('one', function() return 1 end)")
-    try node.set("brief", "x", expiresIn: .seconds(1000))
+    _ = try db.command("XGROUP", "CREATE", "stream:1", "group", "0")
+    _ = try db.command("FUNCTION", "LOAD", "#!lua name=mine\nredis.register_function('one', function() return 1 end)")
+    try db.set("brief", "x", expiresIn: .seconds(1000))
   }
 
   @Test func `values of all types reach a cluster, changes follow, and clients go there and return`() async throws {
@@ -40,7 +40,8 @@ import Testing
     let directory = try TemporaryDirectory()
     let node = try started(in: directory)
     defer { node.stop() }
-    try fill(node)
+    let data = try node.standalone()
+    try fill(data)
     let mirror = try await node.mirror(to: [cluster.addresses[0]])
     try await waitUntilInStep(mirror)
     #expect(try cluster.ask("LRANGE", "list:7", "0", "-1").elements?.count == 3)
@@ -48,15 +49,15 @@ import Testing
     #expect(try cluster.primaries[1].call("FCALL", "one", "0").integerValue == 1)
 
     // Effects that go out as they are, several slots in one command, and transactions.
-    try node.write { db in
+    try data.write { db in
       try db.increment("counter")
       try db.increment("counter")
       db.delete("string:0")
     }
-    _ = try node.command("RENAME", "string:1", "renamed")
-    _ = try node.command("MSET", "a", "1", "b", "2", "c", "3")
-    _ = try node.command("SUNIONSTORE", "union", "set:1", "set:2")
-    _ = try node.command("SORT", "list:1", "BY", "weight_*", "STORE", "sorted")
+    _ = try data.command("RENAME", "string:1", "renamed")
+    _ = try data.command("MSET", "a", "1", "b", "2", "c", "3")
+    _ = try data.command("SUNIONSTORE", "union", "set:1", "set:2")
+    _ = try data.command("SORT", "list:1", "BY", "weight_*", "STORE", "sorted")
     try await waitUntilInStep(mirror)
     #expect(try cluster.ask("GET", "counter").text == "2")
     #expect(try cluster.ask("EXISTS", "string:0").integerValue == 0)
@@ -68,7 +69,7 @@ import Testing
     #expect(report.keys == 50 * 6 + 6)
     #expect(report.keysCompared == report.keys)
     do {
-      try node.set("a", "2")
+      try data.set("a", "2")
       Issue.record("a write stays here")
     } catch { #expect(error.code == .moved) }
     let client = try TestClient(path: directory.file("s"))
@@ -79,10 +80,10 @@ import Testing
     _ = try cluster.ask("RPUSH", "list:7", "more")
     _ = try cluster.ask("DEL", "a")
     try await mirror.returnHere(within: .seconds(Int64.max), holding: .zero)
-    #expect(try node.get("foo", as: String.self) == "there")
-    #expect(try node.command("LLEN", "list:7").integer == 4)
-    #expect(try node.get("a", as: String.self) == nil)
-    try node.set("foo", "here")
+    #expect(try data.get("foo", as: String.self) == "there")
+    #expect(try data.command("LLEN", "list:7").integer == 4)
+    #expect(try data.get("a", as: String.self) == nil)
+    try data.set("foo", "here")
     try await waitUntilInStep(mirror)
     #expect(try cluster.ask("GET", "foo").text == "here")
   }
@@ -91,7 +92,7 @@ import Testing
   private static func count(_ key: String, on node: Node) async throws -> Int {
     var value = 0
     while true {
-      do throws(TernError) { value = try node.increment(key) } catch {
+      do throws(TernError) { value = try node.standalone().increment(key) } catch {
         if error.code == .moved || error.code == .notRunning { return value }
         // Writes are paused.
       }
@@ -108,7 +109,7 @@ import Testing
     let cluster = try RedisCluster()
     let directory = try TemporaryDirectory()
     var node = try started(in: directory, persistence: .appendOnly(.everySecond))
-    try node.write { db in for i in 0..<500 { try db.set("key:\(i)", "\(i)") } }
+    try node.standalone().write { db in for i in 0..<500 { try db.set("key:\(i)", "\(i)") } }
     var mirror = try await node.mirror(to: [cluster.addresses[0], cluster.addresses[1]])
     let keys = (0..<4).map { "count:\($0)" }
     func counting(on node: Node) -> [Task<Int, any Error>] {
@@ -161,7 +162,7 @@ import Testing
     let directory = try TemporaryDirectory()
     var node = try started(in: directory, persistence: .appendOnly(.everySecond))
     defer { node.stop() }
-    try node.set("k", "1")
+    try node.standalone().set("k", "1")
     var mirror = try await node.mirror(to: ["127.0.0.1:\(port)"])
     try await waitUntilInStep(mirror)
     try await mirror.switchOver()
@@ -179,14 +180,15 @@ import Testing
     #expect(try mirror.status.switchSnapshot?.contains("/switch-dump.rdb on ") == true)
     await #expect(throws: TernError.self) { try await mirror.returnHere() }
     try await mirror.returnHere(holding: .zero, acceptingLoss: true)
-    #expect(try node.get("k", as: String.self) == nil && node.get("new", as: String.self) == "2")
+    #expect(
+      try node.standalone().get("k", as: String.self) == nil && node.standalone().get("new", as: String.self) == "2")
 
     var configuration = Node.Configuration()
     configuration.restore = .readOnly(from: .folder(directory.file("switch-dump.rdb")))
     let past = try Node(configuration: configuration)
     try past.start()
     defer { past.stop() }
-    #expect(try past.get("k", as: String.self) == "1" && past.command("DBSIZE").integer == 1)
+    #expect(try past.localData.get("k", as: String.self) == "1" && past.localData.command("DBSIZE").integer == 1)
   }
 
   @Test func `a target that evicts needs a forced switch, and one that is lost can be given up`() async throws {
@@ -195,7 +197,7 @@ import Testing
     let directory = try TemporaryDirectory()
     let node = try started(in: directory)
     defer { node.stop() }
-    try node.set("k", "1")
+    try node.standalone().set("k", "1")
     let mirror = try await node.mirror(to: ["127.0.0.1:\(target.port)"])
     try await waitUntilInStep(mirror)
     #expect(try mirror.status.obstacles.first?.contains("volatile-lru") == true)
@@ -203,7 +205,7 @@ import Testing
     try await mirror.switchOver(force: true)
     target.stop()
     try await mirror.returnWithoutTarget()
-    #expect(try node.get("k", as: String.self) == "1")
+    #expect(try node.standalone().get("k", as: String.self) == "1")
     #expect(node.mirror == nil)
   }
 
@@ -215,7 +217,7 @@ import Testing
     let mirror = try await node.mirror(to: ["127.0.0.1:\(target.port)"])
     try await waitUntilInStep(mirror)
     try target.call("CONFIG", "SET", "maxmemory", "1")
-    try node.set("k", "1")
+    try node.standalone().set("k", "1")
     try await waitUntil("the problem is shown") { try mirror.status.problem?.hasSuffix("is out of memory") == true }
     try target.call("CONFIG", "SET", "requirepass", "new")
     let admin = try target.connect()

@@ -25,14 +25,14 @@ import Testing
         codes.append(nil)
       }
       let store = try await world.connect().store
-      let loans = store.collection(Loan.self)
+      let loans = store.records(Loan.self)
       try await loans.insert(Loan())
       _ = Services(store).jobs(Loan.self)
-      await note { try await store.collection(Bank.Loan.self).upsert(Bank.Loan()) }
+      await note { try await store.records(Bank.Loan.self).upsert(Bank.Loan()) }
       await note { try await store.transaction { try $0.enqueue(Bank.Loan()) } }
-      await note { try await loans.where(\.isLate == false).all(.leader) }
+      await note { try await loans.where(\.isLate == false).all() }
       Loan.today.store(2, ordering: .relaxed)
-      await note { try await loans.where(\.isLate == false).all(.leader) }
+      await note { try await loans.where(\.isLate == false).all() }
     }
     #expect(codes == [.configuration, .configuration, nil, .staleIndex])
   }

@@ -23,7 +23,7 @@ import Testing
     nonisolated(unsafe) var trial = RecordTrial<Way>(seed: seed)
     try ModelWorld(seed: seed).run { world in
       let reader = try await world.connect().store
-      _ = try await reader.collection(Item<Way>.self).count(.leader)
+      _ = try await reader.records(Item<Way>.self).count()
       var writer = try await world.connect(limit: .seconds(3))
       world.hasFaults = true
       for _ in 0..<120 {
@@ -42,7 +42,7 @@ import Testing
   @Test(.long, .serialized, arguments: testSeeds(1...4))
   func `concurrent writers leave no duplicate, and queries meanwhile miss nothing`(seed: UInt64) throws {
     try ModelWorld(seed: seed).run { world in
-      let items = try await world.connect().store.collection(Owned.self)
+      let items = try await world.connect().store.records(Owned.self)
       let steady = (100..<106).map { Owned(id: $0, owner: "o\($0 % 3)", rank: $0 % 2) }
       for item in steady { try await items.insert(item) }
       world.hasFaults = true
@@ -51,7 +51,7 @@ import Testing
         // Each stays within the condition, but changes its index range.
         group.addTask { for turn in 0..<60 { _ = try? await items.update(100 + turn % 6) { $0.rank = 1 - $0.rank } } }
         for _ in 0..<8 {
-          let page = try await items.where(.oneOf(\.rank, [0, 1])).order(by: \.id, .descending).page(8, .leader)
+          let page = try await items.where(.oneOf(\.rank, [0, 1])).order(by: \.id, .descending).page(8)
           #expect(
             page.prefix(6).map(\.id) == steady.reversed().map(\.id) && page.allSatisfy { $0.rank < 2 }, "seed \(seed)")
           let all = try RecordTrial<ByOwner>.decode(await world.scan(RecordTrial<ByOwner>.isRecord))
@@ -63,8 +63,8 @@ import Testing
       world.hasFaults = false
       await world.wait(milliseconds: 2000)
       let all = try RecordTrial<ByOwner>.decode(await world.scan(RecordTrial<ByOwner>.isRecord))
-      #expect(try await items.all(.leader) == all, "seed \(seed)")
-      #expect(try await items.get(all.map(\.id), .leader) == all, "seed \(seed)")
+      #expect(try await items.all() == all, "seed \(seed)")
+      #expect(try await items.get(all.map(\.id)) == all, "seed \(seed)")
       // The claims of dead writers are no obstacle, and those of records are.
       for number in 0..<3 {
         let isInserted =
@@ -95,23 +95,23 @@ import Testing
     try ModelWorld(seed: 1).run { world in
       let (slow, other) = (try await world.connect(), try await world.connect())
       for (id, store) in [(1, slow.store), (2, other.store)] {
-        try await store.collection(Plain.self).insert(Plain(id: id, owner: "o", rank: 0, mail: "first \(id)"))
+        try await store.records(Plain.self).insert(Plain(id: id, owner: "o", rank: 0, mail: "first \(id)"))
       }
       // The claim is its first request, and the record its second.
       slow.process.delay = (slow.process.requestsLeft - 1, 500)
       async let late = RecordTrial<ByID>.run(
         .insert(Plain(id: 3, owner: "o", rank: 0, mail: "m")), on: slow.store, lifetime: .zero)
       await world.wait(milliseconds: 100)
-      try await other.store.collection(Plain.self).insert(Plain(id: 4, owner: "o", rank: 0, mail: "m"))
+      try await other.store.records(Plain.self).insert(Plain(id: 4, owner: "o", rank: 0, mail: "m"))
       #expect(try await late == "\(TernError.Code.duplicate)")
-      #expect(try await other.store.collection(Plain.self).all(.leader).map(\.id) == [1, 2, 4])
+      #expect(try await other.store.records(Plain.self).all().map(\.id) == [1, 2, 4])
     }
   }
 
   @Test func `a write and a page of one partition take one round trip, and a page of all takes two`() throws {
     try ModelWorld(seed: 1).run { world in
       let (store, process) = try await world.connect()
-      let items = store.collection(Owned.self)
+      let items = store.records(Owned.self)
       func roundTrips(_ body: () async throws -> Void) async rethrows -> Int {
         let before = process.roundTrips
         try await body()
@@ -124,18 +124,18 @@ import Testing
         } == 1)
       #expect(try await roundTrips { try await items.upsert(last) } == 1)
       #expect(
-        try await roundTrips { _ = try await items.where(\.owner == "ada").order(by: \.rank).page(1, .leader) } == 1)
+        try await roundTrips { _ = try await items.where(\.owner == "ada").order(by: \.rank).page(1) } == 1)
       #expect(try await roundTrips { try await items.delete(last.id) } == 1)
       for number in 0..<200 { try await items.insert { Owned(id: $0, owner: "o\(number % 50)", rank: number) } }
-      #expect(try await roundTrips { _ = try await items.where(\.rank > 30).order(by: \.rank).page(20, .leader) } == 2)
-      #expect(try await roundTrips { _ = try await items.where(\.rank > 30).count(.leader) } == 1)
+      #expect(try await roundTrips { _ = try await items.where(\.rank > 30).order(by: \.rank).page(20) } == 2)
+      #expect(try await roundTrips { _ = try await items.where(\.rank > 30).count() } == 1)
     }
   }
 
   @Test func `a transaction hands a unique value over, and a new id skips one that another partition has`() throws {
     try ModelWorld(seed: 1).run { world in
       let store = try await world.connect().store
-      let items = store.collection(Owned.self)
+      let items = store.records(Owned.self)
       let first = try await items.insert { Owned(id: $0, owner: "ada", rank: 0, mail: "m", code: 1) }
       let next = try #require(Bucket.number(after: first.id, in: Partition("ada").bucket))
       try await items.insert(Owned(id: next, owner: "bob", rank: 0))
@@ -143,7 +143,7 @@ import Testing
         try db.delete(Owned.self, id: first.id)
         return try db.insert(Owned.self) { Owned(id: $0, owner: "ada", rank: 0, mail: "m", code: 1) }
       }
-      #expect(try await items.all(.leader).map(\.id) == [next, second.id])
+      #expect(try await items.all().map(\.id) == [next, second.id])
       await #expect(throws: TernError.self) { try await items.insert(Owned(id: 1, owner: "eve", rank: 0, mail: "m")) }
     }
   }

@@ -125,7 +125,7 @@ final class ModelWorld: TaskExecutor, @unchecked Sendable {
   }
 
   func connect(limit: Duration = .seconds(15), warn: @escaping @Sendable (String) -> Void = { _ in }) async throws -> (
-    store: RedisClusterKeyspace, process: Process
+    store: TernKeyspace, process: Process
   ) {
     let process = Process(self)
     processes.append(process)
@@ -133,7 +133,8 @@ final class ModelWorld: TaskExecutor, @unchecked Sendable {
     let client = ServerClient(process, seeds, execute: { [time] in time.after(0, $0) }, stop: {})
     return (
       try await RedisClusterKeyspace(
-        client, modules: NodeModules(of: []), limit: limit, coder: .json, seed: time.random.next(), warn: warn), process
+        client, modules: NodeModules(of: []), limit: limit, coder: .json, seed: time.random.next(), warn: warn
+      ).keyspace, process
     )
   }
 

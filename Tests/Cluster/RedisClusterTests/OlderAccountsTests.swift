@@ -77,13 +77,13 @@ import Testing
   private func withNode(_ version: String, _ body: (Node) async throws -> Void) async throws {
     let folder = try TemporaryDirectory(dataFiles: "\(version)/accounts")
     let node = try Node(configuration: .init(port: 0, directory: folder.path, persistence: .appendOnly(.everySecond)))
-    node.register(Pay.self)
+    node.keyspace.register(Pay.self)
     try node.start()
     defer { withExtendedLifetime(folder) { node.stop() } }
     try await body(node)
   }
 
-  private func expect(_ subject: Subject, of version: String, in store: any KeyspaceLeading) async throws {
+  private func expect(_ subject: Subject, of version: String, in store: TernKeyspace) async throws {
     switch subject {
     case .ids: try await expectIDs(of: version, in: store)
     case .indexes: try await expectIndexes(of: version, in: store)
@@ -93,39 +93,39 @@ import Testing
     }
   }
 
-  private func expectIDs(of version: String, in store: any KeyspaceLeading) async throws {
+  private func expectIDs(of version: String, in store: TernKeyspace) async throws {
     let (accounts, postings, branches) = (
-      store.collection(Account.self), store.collection(Posting.self), store.collection(Branch.self)
+      store.records(Account.self), store.records(Posting.self), store.records(Branch.self)
     )
-    #expect(try await accounts.get(decomposed, .leader)?.card == card(1))
+    #expect(try await accounts.get(decomposed)?.card == card(1))
     try await accounts.update(decomposed) { $0.bonus = 7 }
-    #expect(try await accounts.all(.leader).map { $0.bonus == 7 } == sortedIDs(of: version).map { $0 == decomposed })
-    #expect(try await postings.get(card(9), .leader)?.account == decomposed)
-    #expect(try await postings.where(\.account == decomposed).count(.leader) == 1)
+    #expect(try await accounts.all().map { $0.bonus == 7 } == sortedIDs(of: version).map { $0 == decomposed })
+    #expect(try await postings.get(card(9))?.account == decomposed)
+    #expect(try await postings.where(\.account == decomposed).count() == 1)
     #expect(try await store.get(Partition(decomposed)["limit"], as: Int.self) == 500)
     // These two ids are equal in Swift, but c48d2730 stored them as two records.
     let forms = version == "c48d2730" ? ["composed", "decomposed"] : ["decomposed"]
-    #expect(try await branches.all(.leader).map(\.form).sorted() == forms)
+    #expect(try await branches.all().map(\.form).sorted() == forms)
     for id in [decomposed, "\u{E9}"].prefix(forms.count) { #expect(try await branches.delete(id)) }
-    #expect(try await branches.count(.leader) == 0)
+    #expect(try await branches.count() == 0)
   }
 
-  private func expectIndexes(of version: String, in store: any KeyspaceLeading) async throws {
-    let accounts = store.collection(Account.self)
+  private func expectIndexes(of version: String, in store: TernKeyspace) async throws {
+    let accounts = store.records(Account.self)
     let queries = [
       accounts.where(\.owner == "Zoe\u{308}"), accounts.where(\.owner == "Zo\u{EB}"),
       accounts.where(\.rate == Double.zero),
       accounts.where(\.balance == amount), accounts.where(\.card == card(1)), accounts.where(\.opened == time),
     ]
     for (number, query) in queries.enumerated() {
-      #expect(try await query.all(.leader).map(\.id) == [decomposed], "query \(number)")
+      #expect(try await query.all().map(\.id) == [decomposed], "query \(number)")
     }
     for (name, query) in [
       ("id", accounts.where(.all)), ("rate", accounts.order(by: \.rate)), ("balance", accounts.order(by: \.balance)),
     ] {
       let cursor = try #require(try await store.get("cursor:" + name, as: String.self).flatMap(RecordCursor.init))
       let rest = name == "id" ? Array(sortedIDs(of: version).dropFirst()) : ["f", "\u{F6}"]
-      #expect(try await query.page(9, after: cursor, .leader).map(\.id) == rest, "by \(name)")
+      #expect(try await query.page(9, after: cursor).map(\.id) == rest, "by \(name)")
     }
     let taken: [(String, Decimal, UUID)] = [("Zo\u{EB}", 9, card(9)), ("new", 1.5, card(9)), ("new", 9, card(1))]
     for (owner, balance, card) in taken {
@@ -135,15 +135,15 @@ import Testing
     }
   }
 
-  private func expectVersions(in store: any KeyspaceLeading) async throws {
-    let (holders, clerks) = (store.collection(Holder.self), store.collection(Clerk.self))
+  private func expectVersions(in store: TernKeyspace) async throws {
+    let (holders, clerks) = (store.records(Holder.self), store.records(Clerk.self))
     #expect(try await holders.storedVersion() == 1)
     #expect(try await clerks.storedVersion() == 2)
-    #expect(try await holders.get(1, .leader)?.names == ["Ada", "King"])
-    #expect(try await clerks.all(.leader).map(\.login) == ["before", "after"])
+    #expect(try await holders.get(1)?.names == ["Ada", "King"])
+    #expect(try await clerks.all().map(\.login) == ["before", "after"])
   }
 
-  private func expectResults(in store: any KeyspaceLeading) async throws {
+  private func expectResults(in store: TernKeyspace) async throws {
     func expect<Value: Codable & Sendable & Equatable>(_ id: String, _ expected: Value) async throws {
       let result: Value = try await store.transaction(once: id) { _ in throw RanAgain() }
       #expect(result == expected, "\(id)")
@@ -168,7 +168,7 @@ import Testing
     #expect(try await store.run(pay, once: "{pay}", rememberedFor: .seconds(60)) == 1)
   }
 
-  private func expectJobs(in store: any KeyspaceLeading) async throws {
+  private func expectJobs(in store: TernKeyspace) async throws {
     let statements = Services(store).jobs(Statements.Send.self)
     try await statements.enqueue(Statements.Send(account: "twice", due: time), unique: decomposed)
     try #require(try await statements.counts() == JobCounts(waiting: 2))
@@ -182,33 +182,33 @@ import Testing
 
   @Test(arguments: versions, Subject.allCases)
   func `stored values keep their meaning on a node`(version: String, subject: Subject) async throws {
-    try await withNode(version) { try await expect(subject, of: version, in: $0.leader) }
+    try await withNode(version) { try await expect(subject, of: version, in: $0.keyspace) }
   }
 
   @Test(arguments: versions) func `stored values keep their meaning in a Redis Cluster`(version: String) async throws {
     let cluster = try RedisCluster.restoring(dataFiles: "\(version)/redis-cluster")
-    let store = try await RedisClusterKeyspace(cluster.addresses)
+    let store = try await RedisClusterKeyspace(cluster.addresses).keyspace
     for subject in Subject.allCases { try await expect(subject, of: version, in: store) }
     withExtendedLifetime(cluster) {}
   }
 
   @Test(arguments: versions) func `migrations continue where they stopped`(version: String) async throws {
     try await withNode(version) { node in
-      let (accounts, loans) = (node.collection(Account.self), node.collection(Loan.self))
-      #expect(try await node.migrate("finished") { _ in throw RanAgain() } == false)
-      #expect(try accounts.sum(\.bonus) == 1)
+      let (accounts, loans) = (node.keyspace.records(Account.self), node.keyspace.records(Loan.self))
+      #expect(try await node.keyspace.migrate("finished") { _ in throw RanAgain() } == false)
+      #expect(try await accounts.sum(\.bonus) == 1)
       #expect(try await accounts.updateInBatches(migration: "bonus") { $0.bonus += 1 } == 3)
-      #expect(try accounts.all().map(\.bonus) == [1, 1, 1])
-      let rows = (0...(try loans.count())).map { Loan(id: "\(decomposed)\($0 + 1)", account: decomposed) }
+      #expect(try await accounts.all().map(\.bonus) == [1, 1, 1])
+      let rows = (0...(try await loans.count())).map { Loan(id: "\(decomposed)\($0 + 1)", account: decomposed) }
       #expect(try await loans.insertInBatches(rows, migration: "loans") == rows.count)
-      #expect(try loans.count() == rows.count && rows.count > 1)
+      #expect(try await loans.count() == rows.count && rows.count > 1)
     }
   }
 
   @Test(arguments: versions) func `a reference to a decomposed id still holds`(version: String) async throws {
     try await withNode(version) { node in
-      let (accounts, loans) = (node.collection(Account.self), node.collection(Loan.self))
-      let problems = try accounts.problems() + loans.problems()
+      let (accounts, loans) = (node.keyspace.records(Account.self), node.keyspace.records(Loan.self))
+      let problems = try await accounts.problems() + loans.problems()
       #expect(problems.isEmpty)
       let error = await #expect(throws: TernError.self) { try await accounts.delete(decomposed) }
       #expect(error?.code == .reference)
@@ -218,12 +218,12 @@ import Testing
   @Test(arguments: versions, ["inquiry", "batch"])
   func `a receipt answers for its batch, which is not applied again`(version: String, request: String) async throws {
     try await withNode(version) { node in
-      let packed = try #require(try node.get(request, as: Bytes.self))
+      let packed = try #require(try await node.keyspace.get(request, as: Bytes.self))
       let client = try TestClient(port: try #require(node.port))
       let reply = try client.command([Array("TERN.COMMIT".utf8), Array("BATCH".utf8), Array(packed)])
       let verdicts = try #require(reply.bytes, "\(reply)")
       #expect(verdicts.contains(Array(":1\r\n".utf8)) && verdicts.contains(Array(":2\r\n".utf8)))
-      #expect(try node.get("visits", as: Int.self) == 2)
+      #expect(try await node.keyspace.get("visits", as: Int.self) == 2)
     }
   }
 }

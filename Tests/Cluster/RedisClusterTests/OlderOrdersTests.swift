@@ -27,10 +27,10 @@ import Testing
 
   private static let versions = ["929bcfcd", "c48d2730", "ede58a99", "c7d93488"]
 
-  private func continueWork(on store: any KeyspaceLeading) async throws {
-    let (customers, orders, services) = (store.collection(Customer.self), store.collection(Order.self), Services(store))
+  private func continueWork(on store: TernKeyspace) async throws {
+    let (customers, orders, services) = (store.records(Customer.self), store.records(Order.self), Services(store))
     #expect(
-      try await customers.where(\.city == "Oslo").all(.leader).map(\.email).sorted() == [
+      try await customers.where(\.city == "Oslo").all().map(\.email).sorted() == [
         "ada@example.com", "eve@example.com",
       ])
     let error = await #expect(throws: TernError.self) {
@@ -41,9 +41,9 @@ import Testing
     #expect(try await customers.insert { Customer(id: $0, email: "joe@example.com", city: "Rome") }.id > 4)
 
     let cursor = try #require(try await store.get("cursor", as: String.self).flatMap(RecordCursor.init))
-    let pens = try await orders.where(\.item == "pen").order(by: \.amount).page(9, after: cursor, .leader)
+    let pens = try await orders.where(\.item == "pen").order(by: \.amount).page(9, after: cursor)
     #expect(pens.map(\.amount) == [2, 4])
-    for pen in pens { #expect(try await orders.get(pen.id, .leader)?.amount == pen.amount) }
+    for pen in pens { #expect(try await orders.get(pen.id)?.amount == pen.amount) }
     let sold = try await store.transaction { db in
       try db.enqueue(
         Delivery(item: "pen", order: try db.insert(Order.self) { Order(id: $0, item: "pen", amount: 1) }.id))
@@ -60,7 +60,7 @@ import Testing
     let task = Task { try await worker.run() }
     defer { task.cancel() }
     try await waitUntil("all deliveries") { delivered.withLock(\.count) == 6 }
-    let ids = try await orders.all(.leader).map(\.id)
+    let ids = try await orders.all().map(\.id)
     #expect(delivered.withLock { $0 } == Set(ids))
   }
 
@@ -68,7 +68,7 @@ import Testing
     async throws
   {
     let cluster = try RedisCluster.restoring(dataFiles: "\(version)/redis-cluster")
-    try await continueWork(on: RedisClusterKeyspace(cluster.addresses))
+    try await continueWork(on: RedisClusterKeyspace(cluster.addresses).keyspace)
     withExtendedLifetime(cluster) {}
   }
 
@@ -88,11 +88,11 @@ import Testing
       let node = try Node(
         configuration: .init(
           port: ports[number], directory: folder.path, persistence: .appendOnly(.always), cluster: cluster))
-      _ = (node.collection(Customer.self), node.collection(Order.self), Services(node))
+      _ = (node.keyspace.records(Customer.self), node.keyspace.records(Order.self), Services(node.keyspace))
       try node.start()
       nodes.append(node)
     }
     try await waitUntil("three voters") { try nodes.allSatisfy { try $0.health.tolerance == 1 } }
-    try await continueWork(on: #require(try nodes.first { try $0.topology.role != .primary }).leader)
+    try await continueWork(on: #require(try nodes.first { try $0.topology.role != .primary }).keyspace)
   }
 }

@@ -25,20 +25,20 @@ import Testing
     try await body(node)
   }
 
-  private func expectPairs(in store: any KeyspaceLeading) async throws {
-    let stars = store.collection(Star.self)
+  private func expectPairs(in store: TernKeyspace) async throws {
+    let stars = store.records(Star.self)
     let ids = [PairID(0, "a,{b}~"), PairID(1, "\u{E9}"), PairID(2, "tern")]
-    #expect(try await stars.get(ids, .leader).map { $0?.member } == [0, 1, 2])
-    #expect(try await stars.where(\.project == "tern").all(.leader).map(\.member) == [2])
-    #expect(try await store.collection(Vote.self).get(PairID(PairID(2, "tern"), 7), .leader) != nil)
+    #expect(try await stars.get(ids).map { $0?.member } == [0, 1, 2])
+    #expect(try await stars.where(\.project == "tern").all().map(\.member) == [2])
+    #expect(try await store.records(Vote.self).get(PairID(PairID(2, "tern"), 7)) != nil)
     let cursor = try #require(try await store.get("cursor:star", as: String.self).flatMap(RecordCursor.init))
-    #expect(try await stars.where(.all).page(9, after: cursor, .leader).map(\.member) == [1, 2])
+    #expect(try await stars.where(.all).page(9, after: cursor).map(\.member) == [1, 2])
     let twin = Star(member: 9, project: "new", page: try #require(URL(string: "https://example.com/1")))
     let error = await #expect(throws: TernError.self) { try await stars.insert(twin) }
     #expect(error?.code == .duplicate)
   }
 
-  private func expectPausedQueue(in store: any KeyspaceLeading) async throws {
+  private func expectPausedQueue(in store: TernKeyspace) async throws {
     let builds = Services(store).jobs(Build.self)
     #expect(try await builds.isPaused())
     #expect(try await builds.counts() == JobCounts(waiting: 1))
@@ -48,14 +48,14 @@ import Testing
 
   @Test func `ids of two fields and a paused queue keep their meaning on a node`() async throws {
     try await withNode { node in
-      try await expectPairs(in: node.leader)
-      try await expectPausedQueue(in: node.leader)
+      try await expectPairs(in: node.keyspace)
+      try await expectPausedQueue(in: node.keyspace)
     }
   }
 
   @Test func `ids of two fields and a paused queue keep their meaning in a Redis Cluster`() async throws {
     let cluster = try RedisCluster.restoring(dataFiles: "ede58a99/redis-cluster")
-    let store = try await RedisClusterKeyspace(cluster.addresses)
+    let store = try await RedisClusterKeyspace(cluster.addresses).keyspace
     try await expectPairs(in: store)
     try await expectPausedQueue(in: store)
     withExtendedLifetime(cluster) {}
@@ -63,8 +63,8 @@ import Testing
 
   @Test func `an import of lines continues where it stopped`() async throws {
     try await withNode { node in
-      let notes = node.collection(Note.self)
-      let imported = try await notes.count(.leader)
+      let notes = node.keyspace.records(Note.self)
+      let imported = try await notes.count()
       try #require(imported > 0)
       let texts = (0...imported).map { "note \($0 + 1)" }
       let lines = AsyncStream<String> { stream in
@@ -72,17 +72,19 @@ import Testing
         stream.finish()
       }
       #expect(try await notes.importJSONLines(lines, migration: "notes") == texts.count)
-      #expect(try notes.all().map(\.text) == texts)
+      #expect(try await notes.all().map(\.text) == texts)
     }
   }
 
   @Test func `an import of tern-server continues, and does not repeat a batch`() async throws {
     try await withNode { node in
-      let labels = node.collection(Label.self)
-      try #require(try await labels.count(.leader) == 1)
-      _ = try node.command("RECORDS", "IMPORT", "label", "abc", "AFTER", 0, "0", "f1", "ROWS", 1, #"{"text":"first"}"#)
-      _ = try node.command("RECORDS", "IMPORT", "label", "abc", "AFTER", 1, "f1", "f2", "ROWS", 2, #"{"text":"next"}"#)
-      #expect(try labels.all().map(\.text) == ["first", "next"])
+      let labels = node.keyspace.records(Label.self)
+      try #require(try await labels.count() == 1)
+      _ = try await node.keyspace.command(
+        "RECORDS", "IMPORT", "label", "abc", "AFTER", 0, "0", "f1", "ROWS", 1, #"{"text":"first"}"#)
+      _ = try await node.keyspace.command(
+        "RECORDS", "IMPORT", "label", "abc", "AFTER", 1, "f1", "f2", "ROWS", 2, #"{"text":"next"}"#)
+      #expect(try await labels.all().map(\.text) == ["first", "next"])
     }
   }
 }

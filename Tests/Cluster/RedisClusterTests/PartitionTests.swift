@@ -46,9 +46,9 @@ private enum Bookings {
     }
   }
 
-  static func declare(in store: any KeyspaceLeading) {
-    _ = (store.collection(Tenant.self), store.collection(Room.self), store.collection(Booking.self))
-    _ = (store.collection(Invoice.self), store.collection(Review.self))
+  static func declare(in store: TernKeyspace) {
+    _ = (store.records(Tenant.self), store.records(Room.self), store.records(Booking.self))
+    _ = (store.records(Invoice.self), store.records(Review.self))
   }
 
   private static func answer(_ call: Call, _ db: borrowing Writer) throws -> String {
@@ -102,13 +102,13 @@ private enum Bookings {
   }
 
   /// The result, or the code of an error.
-  static func run(_ call: Call, on store: any KeyspaceLeading) async throws -> String {
+  static func run(_ call: Call, on store: TernKeyspace) async throws -> String {
     do { return try await store.transaction { try answer(call, $0) } } catch let error as TernError {
       return error.code.rawValue
     }
   }
 
-  static func answers(seed: UInt64, on store: any KeyspaceLeading) async throws -> [String] {
+  static func answers(seed: UInt64, on store: TernKeyspace) async throws -> [String] {
     declare(in: store)
     var random = SplitMix64(seed: seed)
     var answers: [String] = []
@@ -117,8 +117,8 @@ private enum Bookings {
       answers.append("\(call): \(try await run(call, on: store))")
     }
     return answers + [
-      "\(try await store.collection(Booking.self).all(.leader))",
-      "\(try await store.collection(Review.self).all(.leader))",
+      "\(try await store.records(Booking.self).all())",
+      "\(try await store.records(Review.self).all())",
     ]
   }
 }
@@ -131,7 +131,7 @@ private enum Bookings {
     let node = try Node(configuration: configuration)
     try node.start()
     defer { node.stop() }
-    let wanted = try await Bookings.answers(seed: seed, on: node.leader)
+    let wanted = try await Bookings.answers(seed: seed, on: node.keyspace)
     #expect(wanted.contains { $0.hasSuffix(": reference") } && !wanted.contains { $0.hasSuffix(": severalSlots") })
     for (answer, own) in zip(answers, wanted) { try #require(answer == own, "seed \(seed)") }
   }
@@ -148,10 +148,11 @@ private enum Bookings {
   @Test func `so they do on real shards, and on a single server`() async throws {
     let cluster = try RedisCluster(hasReplicas: false)
     try await expect(
-      try await Bookings.answers(seed: 3, on: try await RedisClusterKeyspace(cluster.addresses)), asOnNode: 3)
+      try await Bookings.answers(seed: 3, on: try await RedisClusterKeyspace(cluster.addresses).keyspace), asOnNode: 3)
     let server = try RedisServer(port: try FreePorts.one())
     try await expect(
-      try await Bookings.answers(seed: 4, on: try await RedisClusterKeyspace(["127.0.0.1:\(server.port)"])), asOnNode: 4
+      try await Bookings.answers(seed: 4, on: try await RedisClusterKeyspace(["127.0.0.1:\(server.port)"]).keyspace),
+      asOnNode: 4
     )
     withExtendedLifetime((cluster, server)) {}
   }
@@ -173,9 +174,9 @@ private enum Bookings {
         try await group.waitForAll()
       }
       world.hasFaults = false
-      let bookings = try await reader.collection(Bookings.Booking.self).all(.leader)
-      let rooms = Set(try await reader.collection(Bookings.Room.self).all(.leader).map(\.id))
-      let invoiced = try await reader.collection(Bookings.Invoice.self).all(.leader).map(\.booking)
+      let bookings = try await reader.records(Bookings.Booking.self).all()
+      let rooms = Set(try await reader.records(Bookings.Room.self).all().map(\.id))
+      let invoiced = try await reader.records(Bookings.Invoice.self).all().map(\.booking)
       for booking in bookings {
         #expect(rooms.contains(booking.room), "seed \(seed)")
         #expect(bookings.count { $0.room == booking.room && abs($0.start - booking.start) < 2 } == 1, "seed \(seed)")
@@ -187,7 +188,7 @@ private enum Bookings {
   @Test func `a write in the range of a query makes its transaction run again`() throws {
     try ModelWorld(seed: 1).run { world in
       let (slow, other) = (try await world.connect(), try await world.connect().store)
-      @Sendable func book(_ id: Int, in store: RedisClusterKeyspace, ran: () -> Void = {}) async throws -> Bool {
+      @Sendable func book(_ id: Int, in store: TernKeyspace, ran: () -> Void = {}) async throws -> Bool {
         try await store.transaction { db in
           guard try !db.exists(Item<ByOwner>.where(\.owner == "ada" && \.rank == 1)) else { return false }
           try db.insert(Item<ByOwner>(id: id, owner: "ada", rank: 1))
@@ -227,7 +228,7 @@ private enum Bookings {
   @Test func `what needs two partitions throws, and changes nothing`() throws {
     try ModelWorld(seed: 1).run { world in
       let store = try await world.connect().store
-      let (rooms, visits) = (store.collection(LooseRoom.self), store.collection(Visit.self))
+      let (rooms, visits) = (store.records(LooseRoom.self), store.records(Visit.self))
       func expectRefusal(_ body: () async throws -> Void) async {
         await #expect { try await body() } throws: { ($0 as? TernError)?.code == .severalSlots }
       }
@@ -235,12 +236,12 @@ private enum Bookings {
       try await visits.insert(Visit(id: 1, tenant: "ada", room: 1))
       await expectRefusal { try await visits.insert(Visit(id: 2, tenant: "bob", room: 1)) }
       await expectRefusal { _ = try await store.transaction { try $0.all(Visit.where(\.room == 1)) } }
-      try await store.collection(LooseVisit.self).insert(LooseVisit(id: 2, tenant: "bob", room: 1))
+      try await store.records(LooseVisit.self).insert(LooseVisit(id: 2, tenant: "bob", room: 1))
       await expectRefusal { try await rooms.delete(1) }
       try await visits.delete(2)
-      #expect(try await visits.count(.leader) == 1)
+      #expect(try await visits.count() == 1)
       #expect(try await rooms.delete(1))
-      #expect(try await visits.count(.leader) == 0)
+      #expect(try await visits.count() == 0)
     }
   }
 }

@@ -106,8 +106,8 @@ struct RecordTrial<Way: Spreading>: Sendable {
   /// Returns the result, or the code of an error. Throws if the outcome is unknown.
   ///
   /// - Parameter lifetime: of a record that expires
-  static func run(_ write: Write, on store: any KeyspaceLeading, lifetime: Duration) async throws -> String {
-    let items = store.collection(Value.self)
+  static func run(_ write: Write, on store: TernKeyspace, lifetime: Duration) async throws -> String {
+    let items = store.records(Value.self)
     do {
       switch write {
       case .insert(let item): try await items.insert(item)
@@ -137,17 +137,17 @@ struct RecordTrial<Way: Spreading>: Sendable {
     }
   }
 
-  func check(_ query: Query, on store: any KeyspaceLeading, _ all: [Value]) async throws {
-    var selection = store.collection(Value.self).where(query.condition)
+  func check(_ query: Query, on store: TernKeyspace, _ all: [Value]) async throws {
+    var selection = store.records(Value.self).where(query.condition)
     var wanted = all.filter(query.holds)
-    let count = try await selection.count(.leader)
+    let count = try await selection.count()
     #expect(count == wanted.count, "\(label)")
     if query.order == 4 {
-      let sum = try await selection.sum(\.rank, .leader)
-      let greatest = try await selection.maximum(\.rank, .leader)
+      let sum = try await selection.sum(\.rank)
+      let greatest = try await selection.maximum(\.rank)
       #expect(sum == wanted.map(\.rank).reduce(0, +) && greatest == wanted.map(\.rank).max(), "\(label)")
-      let ranks = try await selection.distinct(\.rank, .leader)
-      let page = try await selection.order(by: \.id).page(query.pageSize, offset: 2, .leader)
+      let ranks = try await selection.distinct(\.rank)
+      let page = try await selection.order(by: \.id).page(query.pageSize, offset: 2)
       #expect(ranks == Set(wanted.map(\.rank)).sorted(), "\(label)")
       #expect(page.total == count && page.records == Array(wanted.dropFirst(2).prefix(query.pageSize)), "\(label)")
     }
@@ -166,7 +166,7 @@ struct RecordTrial<Way: Spreading>: Sendable {
     var found: [Value] = []
     var cursor: RecordCursor?
     repeat {
-      let page = try await selection.page(query.pageSize, after: cursor, .leader)
+      let page = try await selection.page(query.pageSize, after: cursor)
       found += page
       cursor = page.next
     } while cursor != nil && found.count <= wanted.count
@@ -180,7 +180,7 @@ struct RecordTrial<Way: Spreading>: Sendable {
   ///   - writer: may die
   ///   - settle: returns when nothing is under way, and a record with the lifetime of 50 ms has expired
   mutating func step(
-    writer: any KeyspaceLeading, reader: any KeyspaceLeading, scan: Scan, settle: () async throws -> Void
+    writer: TernKeyspace, reader: TernKeyspace, scan: Scan, settle: () async throws -> Void
   ) async throws {
     let write = write()
     let before = try await scan()
@@ -197,24 +197,26 @@ struct RecordTrial<Way: Spreading>: Sendable {
     let query = query()
     try await check(query, on: reader, after)
     let id = item().id
-    let found = try await reader.collection(Value.self).get(id, .leader)
+    let found = try await reader.records(Value.self).get(id)
     #expect(found == after.first { $0.id == id }, "\(label)")
     steps.append(.query(query))
   }
 
   func repeatOnNode() async throws {
     let node = try Node()
-    _ = node.collection(Value.self)
+    _ = node.keyspace.records(Value.self)
     try node.start()
     defer { node.stop() }
     var all: [Value] = []
     for step in steps {
       switch step {
-      case .query(let query): try await check(query, on: node.leader, all)
+      case .query(let query): try await check(query, on: node.keyspace, all)
       case .write(let write, let outcome, let then):
-        let own = try await Self.run(write, on: node.leader, lifetime: .zero)
+        let own = try await Self.run(write, on: node.keyspace, lifetime: .zero)
         all = try Self.decode(
-          try node.keys(pattern: Value.collectionName + ":*").map { try node.get($0, as: Bytes.self)?.array })
+          try node.standalone().keys(pattern: Value.collectionName + ":*").map {
+            try node.standalone().get($0, as: Bytes.self)?.array
+          })
         try #require(
           own == outcome ?? own && all == then,
           "\(label): \(write) is \(own) on the node, and \(outcome ?? "applied") there")

@@ -30,7 +30,7 @@ import Testing
   private actor Till {
     private var items: Int = 0
 
-    func count(_ basket: Key<Basket>, in store: any KeyspaceLeading) async throws -> Int {
+    func count(_ basket: Key<Basket>, in store: TernKeyspace) async throws -> Int {
       try await store.update(basket) { stored in
         preconditionIsolated()
         items = stored?.items.count ?? 0
@@ -52,9 +52,8 @@ import Testing
     }
   }
 
-  /// A program's typical use of the leader of its cluster.
-  @available(*, deprecated)
-  private func use(_ store: any KeyspaceLeading) async throws {
+  /// A program's typical use of its keyspace.
+  private func use(_ store: TernKeyspace) async throws {
     try await store.set("name", "Ada", expiresIn: .seconds(100))
     #expect(try await store.get("name", as: String.self) == "Ada")
     #expect(try await store.increment("visits", by: 2) == 2)
@@ -65,7 +64,7 @@ import Testing
     #expect(try await Till().count(basket, in: store) == 2)
     try await store.update(basket) { $0 = nil }
     #expect(try await !store.exists(basket))
-    let (a, b) = try await store.transaction(.incr("{t}a"), .incrby("{t}b", increment: 5))
+    let (a, b) = try await store.pipelineResults(.incr("{t}a"), .incrby("{t}b", increment: 5))
     #expect(try a.get() == 1)
     #expect(try b.get() == 5)
     #expect(try await store.run(.eval("return redis.call('INCR', KEYS[1])", keys: ["{t}a"], as: Int.self)) == 2)
@@ -166,19 +165,18 @@ import Testing
     #expect(try await mails.counts() == JobCounts())
   }
 
-  @available(*, deprecated)
-  @Test func `code for the leader runs on a cluster, through a slot that moves and a server that dies`() async throws {
+  @Test func `code for a node runs on a cluster, through a slot that moves and a server that dies`() async throws {
     let node = try Node()
     try node.start()
     defer { node.stop() }
-    node.register(Buy.self, Require.self)
-    try await use(node.leader)
+    node.keyspace.register(Buy.self, Require.self)
+    try await use(node.keyspace)
 
     // On a busy machine, a server may be silent for a second.
     let cluster = try RedisCluster(timeout: 2000)
-    let store = try await RedisClusterKeyspace([cluster.addresses[1]])
+    let store = try await RedisClusterKeyspace([cluster.addresses[1]]).keyspace
     try await use(store)
-    try await useKeyspace(store.keyspace)
+    try await useKeyspace(store)
     try await useWorkers(Services(store))
     try await useAllServers(store, cluster)
     try await useMovingSlots(store, cluster)
@@ -189,11 +187,9 @@ import Testing
     #expect(try await store.get("after:7", as: Int.self) == 7)
   }
 
-  @available(*, deprecated)
-  private func useAllServers(_ store: RedisClusterKeyspace, _ cluster: RedisCluster) async throws {
+  private func useAllServers(_ store: TernKeyspace, _ cluster: RedisCluster) async throws {
     await #expect { try await store.run(.mget(keys: ["a", "b"])) } throws: { ($0 as? TernError)?.code == .severalSlots }
-    await #expect { try await store.transaction(.incr("a"), .dbsize()) } throws: { _ in true }
-    await #expect(throws: TernError.self) { try await store.runWithToken(.incr("a")) }
+    await #expect { try await store.pipelineResults(.incr("a"), .dbsize()) } throws: { _ in true }
     for i in 0..<50 { try await store.set("many:\(i)", i) }
     #expect(try await store.run(.dbsize()) == cluster.keyCount)
     #expect(try await store.run(.keys(pattern: "many:*")).count == 50)
@@ -211,8 +207,7 @@ import Testing
     }
   }
 
-  @available(*, deprecated)
-  private func useMovingSlots(_ store: RedisClusterKeyspace, _ cluster: RedisCluster) async throws {
+  private func useMovingSlots(_ store: TernKeyspace, _ cluster: RedisCluster) async throws {
     let isOver = Flag()
     let writer = Task { () -> Int in
       var count = 0
@@ -228,7 +223,7 @@ import Testing
         try await store.set("{m}new:\(index)", index)
         let sum = try await store.run(
           .eval("return redis.call('INCRBY', KEYS[1], 5)", keys: ["{m}script:\(index)"], as: Int.self))
-        let (first, second) = try await store.transaction(.incr("{m}pair:\(index)"), .incr("{m}pair:\(index)"))
+        let (first, second) = try await store.pipelineResults(.incr("{m}pair:\(index)"), .incr("{m}pair:\(index)"))
         #expect(try (sum, first.get(), second.get()) == (5, 1, 2))
       }
     }
@@ -240,7 +235,7 @@ import Testing
   private func useReplicas(_ cluster: RedisCluster) async throws {
     // Servers list a replica a little after it has joined, and until then its primary answers.
     for _ in 0..<300 {
-      let reader = try await RedisClusterKeyspace(cluster.addresses, reads: .replicas)
+      let reader = try await RedisClusterKeyspace(cluster.addresses, reads: .replicas).keyspace
       try await reader.set("copied", 1)
       while try await reader.get("copied", as: Int.self) == nil { try await Task.sleep(for: .milliseconds(5)) }
       let calls = try cluster.replicas.filter {
@@ -266,7 +261,7 @@ import Testing
 
     let ports = try FreePorts.find(2)
     let empty = try RedisServer(["--cluster-enabled", "yes", "--cluster-port", "\(ports[1])"], port: ports[0])
-    let store = try await RedisClusterKeyspace(["127.0.0.1:\(empty.port)"], limit: .milliseconds(100))
+    let store = try await RedisClusterKeyspace(["127.0.0.1:\(empty.port)"], limit: .milliseconds(100)).keyspace
     let slot = await problem { try await store.set("foo", 1) }
     #expect(slot?.code == .unavailable && slot?.message.contains("12182") == true)
   }
@@ -281,7 +276,7 @@ import Testing
       "--tls-auth-clients", "no", "--bind", "127.0.0.1",
     ])
     var tls: Node.Configuration.TLS = .client(authority: certificates.authority)
-    try await RedisClusterKeyspace(["localhost:\(port)"], tls: tls).set("a", 1)
+    try await RedisClusterKeyspace(["localhost:\(port)"], tls: tls).keyspace.set("a", 1)
     for (host, tls, reason) in [
       ("127.0.0.1", tls, "is not for 127.0.0.1"), ("localhost", .client(), "certificate verify failed"),
     ] {
@@ -290,7 +285,7 @@ import Testing
       }
     }
     tls.nameCheck = .never
-    try await RedisClusterKeyspace(["127.0.0.1:\(port)"], tls: tls).increment("a")
+    try await RedisClusterKeyspace(["127.0.0.1:\(port)"], tls: tls).keyspace.increment("a")
     #expect(try server.call("GET", "a").text == "2")
   }
 
@@ -308,7 +303,8 @@ import Testing
       ["127.0.0.1:\(port)"], user: "app", password: "old",
       tls: .init(
         certificate: certificates.certificate("client"), key: certificates.key("client"),
-        authority: certificates.authority))
+        authority: certificates.authority)
+    ).keyspace
     try await store.set("a", 1)
     #expect(try await store.run(.mget(keys: ["a", "b"])).count == 2, "one server has all slots")
     #expect(try await store.run(.command("ACL", "WHOAMI")).string == "app")

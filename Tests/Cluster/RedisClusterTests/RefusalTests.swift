@@ -52,9 +52,9 @@ private struct RefusalTrial: Sendable {
   }
 
   struct Servers {
-    let store: RedisClusterKeyspace
+    let store: TernKeyspace
     /// It does not wait for a move to end.
-    let impatient: RedisClusterKeyspace
+    let impatient: TernKeyspace
     let everywhere: (String) throws -> Void
     let whileMoving: (Bytes, () async throws -> Void) async throws -> Void
   }
@@ -66,7 +66,7 @@ private struct RefusalTrial: Sendable {
     writes.allSatisfy { $0 == .push || $0 == .replaceList } ? "cart" : pen["list"]
   }
 
-  private static func apply(_ writes: [Write], in store: any KeyspaceLeading) async throws {
+  private static func apply(_ writes: [Write], in store: TernKeyspace) async throws {
     let list = list(for: writes)
     try await store.transaction { db in
       for write in writes {
@@ -88,19 +88,19 @@ private struct RefusalTrial: Sendable {
     }
   }
 
-  private static func state(of store: any KeyspaceLeading) async throws -> String {
+  private static func state(of store: TernKeyspace) async throws -> String {
     let lists = [
       try await store.run(.lrange("cart", start: 0, stop: -1)),
       try await store.run(.lrange(pen["list"], start: 0, stop: -1)),
     ]
     let count = try await store.get(pen["count"], as: Int.self) ?? 0
     let others = try await store.run(.exists(keys: [pen["long"], pen["set"]]))
-    let orders = try await store.collection(Order.self).where(\.item == "pen").count(.leader)
+    let orders = try await store.records(Order.self).where(\.item == "pen").count()
     return "\(lists) \(count) \(others) \(orders) \(try await Services(store).jobs(Delivery.self).counts().waiting)"
   }
 
   /// Shows where the servers stop a script that checks nothing.
-  private static func runUnchecked(on store: RedisClusterKeyspace, key: Bytes) async throws -> String {
+  private static func runUnchecked(on store: TernKeyspace, key: Bytes) async throws -> String {
     let script = """
       local calls = {{'RPUSH', KEYS[1], 'a'}, {'PUBLISH', 'orders', 'x'}, {'DEL', KEYS[1]}, {'ZADD', KEYS[1], 0, \
       'z'}, {'DEL', KEYS[1]},
@@ -125,7 +125,7 @@ private struct RefusalTrial: Sendable {
       _ = try await servers.store.run(.rpush(key, elements: ["first"]))
       var isApplied = false
       var remains = ""
-      func attempt(on store: RedisClusterKeyspace) async throws {
+      func attempt(on store: TernKeyspace) async throws {
         do {
           try await apply(writes, in: store)
           isApplied = true
@@ -153,12 +153,12 @@ private struct RefusalTrial: Sendable {
   /// A node that only gets the applied transactions must have the same data after each step.
   static func repeatOnNode(_ steps: [Step], seed: UInt64) async throws {
     let node = try Node()
-    _ = node.collection(Order.self)
+    _ = node.keyspace.records(Order.self)
     try node.start()
     defer { node.stop() }
     for step in steps {
-      if step.isApplied { try await apply(step.writes, in: node.leader) }
-      let state = try await state(of: node.leader)
+      if step.isApplied { try await apply(step.writes, in: node.keyspace) }
+      let state = try await state(of: node.keyspace)
       try #require(state == step.state, "seed \(seed): \(step.writes) under \(step.fault)")
     }
     #expect(steps.allSatisfy { $0.fault != .none || $0.isApplied != $0.writes.contains(.add) }, "seed \(seed)")
@@ -187,8 +187,9 @@ private struct RefusalTrial: Sendable {
     for seed in testSeeds(1...2) {
       try everywhere("FLUSHALL")
       let servers = RefusalTrial.Servers(
-        store: try await RedisClusterKeyspace(cluster.addresses),
-        impatient: try await RedisClusterKeyspace(cluster.addresses, limit: .milliseconds(100)), everywhere: everywhere
+        store: try await RedisClusterKeyspace(cluster.addresses).keyspace,
+        impatient: try await RedisClusterKeyspace(cluster.addresses, limit: .milliseconds(100)).keyspace,
+        everywhere: everywhere
       ) { key, body in
         let owner = try cluster.server(of: String(key))
         let next = ((cluster.primaries.firstIndex { $0 === owner } ?? 0) + 1) % 3

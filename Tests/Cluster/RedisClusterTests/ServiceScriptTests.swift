@@ -15,8 +15,8 @@ import Testing
   private func both<Command: ScriptedCommand>(_ command: Command) throws -> Command.Output
   where Command.Output: Equatable {
     let call = command.scriptCall
-    let expected = try native.write { try $0.run(command) }
-    let reply = try scripted.write {
+    let expected = try native.writeUncommitted { try $0.run(command) }
+    let reply = try scripted.writeUncommitted {
       try $0.eval(Bytes(call.script.source), keys: call.keys.map(Bytes.init), args: call.arguments.map(Bytes.init))
     }
     try #require(command.output(of: reply) == expected, "\(command)")
@@ -25,7 +25,7 @@ import Testing
   }
 
   private func contents(of node: SimulatedCluster) throws -> [Bytes: [Reply]] {
-    try node.read { db in
+    try node.readAndWait { db in
       var contents: [Bytes: [Reply]] = [:]
       for key in try db.keys(pattern: "*") {
         let isHash = try db.command("TYPE", key).string == "hash"

@@ -22,7 +22,7 @@ import Testing
     let node = try started(.refuse)
     defer { node.stop() }
     do {
-      try node.write { db in
+      try node.standalone().write { db in
         try db.set("a", 1)
         try db.set("b", 2)
       }
@@ -32,14 +32,14 @@ import Testing
       #expect(error.message.hasPrefix("RedisClusterTests/SlotCheckTests.swift:"))
       #expect(error.message.contains("'a' and 'b'"))
     }
-    #expect(try node.get("a", as: Int.self) == nil)
-    try node.write { db in
+    #expect(try node.standalone().get("a", as: Int.self) == nil)
+    try node.standalone().write { db in
       try db.set("{x}a", 1)
       try db.increment("{x}b")
       _ = try db.sunionstore(destination: "{x}d", keys: ["{x}e"])
     }
-    #expect(throws: TernError.self) { try node.read { db in try db.mget(keys: ["a", "b"]) } }
-    #expect(throws: TernError.self) { try node.mget(keys: ["a", "b"]) }
+    #expect(throws: TernError.self) { try node.standalone().read { db in try db.mget(keys: ["a", "b"]) } }
+    #expect(throws: TernError.self) { try node.standalone().mget(keys: ["a", "b"]) }
   }
 
   private struct Swap: CustomCommand {
@@ -64,62 +64,49 @@ import Testing
     }
   }
 
-  @available(*, deprecated)
   @Test func `commands, transactions and scripts are refused with their place, and change nothing`() async throws {
     let node = try started(.refuse)
     defer { node.stop() }
-    node.register(Swap.self)
-    await expectRefusal(of: "INCR, INCR") { _ = try await node.leader.transaction([.incr("a"), .incr("b")]) }
-    await expectRefusal(of: "MSET") { try node.mset(data: [.init(key: "a", value: "1"), .init(key: "b", value: "2")]) }
-    await expectRefusal(of: "TEST.SWAP", isOwn: true) { _ = try await node.leader.run(Swap(first: "a", second: "b")) }
+    let store: TernKeyspace = node.keyspace
+    let data: StandaloneKeyspace = try node.standalone()
+    store.register(Swap.self)
+    await expectRefusal(of: "INCR, INCR") { _ = try await store.pipelineResults([.incr("a"), .incr("b")]) }
+    let pairs: [MSET.Data] = [.init(key: "a", value: "1"), .init(key: "b", value: "2")]
+    await expectRefusal(of: "MSET") { try await store.mset(data: pairs) }
+    await expectRefusal(of: "MSET", isOwn: true) { try data.mset(data: pairs) }
+    await expectRefusal(of: "TEST.SWAP", isOwn: true) { _ = try await store.run(Swap(first: "a", second: "b")) }
     await expectRefusal(of: "TEST.SWAP", isOwn: true) {
-      _ = try await node.leader.run(Swap(first: "{x}a", second: "{x}b"), once: "id")
+      _ = try await store.run(Swap(first: "{x}a", second: "{x}b"), once: "id")
     }
     // The script does not name its keys.
     let script = "redis.call('SET', 'a', 1) redis.call('SET', 'b', 1)"
-    await expectRefusal(of: "EVAL") { _ = try await node.leader.run(.command("EVAL", script, "0")) }
-    await expectRefusal(of: "EVAL") { try node.eval(script) }
-    await expectRefusal(of: "EVAL") { try await node.leader.eval(script) }
-    await expectRefusal(of: "EVAL_RO") { _ = try node.evalRo(script: "return redis.call('MGET', 'a', 'b')") }
-    await expectRefusal(of: "MSET") { _ = try node.command("MSET", "a", 1, "b", 2) }
-    await expectRefusal(of: "MGET") { _ = try await node.leader.mget(keys: ["a", "b"]) }
-    await expectRefusal(of: "BLPOP") { try await node.blpop(keys: ["a", "b"], timeout: 0.01) }
-    let store: any KeyspaceLeading = node.leader
-    await expectRefusal(of: "SET, INCR") { _ = try await store.transaction(.set("a", to: 1), .incr("b")) }
-    #expect(try node.dbsize() == 0)
-    _ = try await node.leader.transaction(.incr("{x}a"), .incr("{x}b"))
-    _ = try await node.leader.run(Swap(first: "{x}a", second: "{x}b"), once: "{x}id")
+    await expectRefusal(of: "EVAL") { _ = try await store.run(.command("EVAL", script, "0")) }
+    await expectRefusal(of: "EVAL", isOwn: true) { try data.eval(script) }
+    await expectRefusal(of: "EVAL") { try await store.eval(script) }
+    await expectRefusal(of: "EVAL_RO") { _ = try await store.evalRo(script: "return redis.call('MGET', 'a', 'b')") }
+    await expectRefusal(of: "MSET") { _ = try await store.command("MSET", "a", 1, "b", 2) }
+    await expectRefusal(of: "MGET") { _ = try await store.mget(keys: ["a", "b"]) }
+    await expectRefusal(of: "BLPOP") { try await store.blpop(keys: ["a", "b"], timeout: 0.01) }
+    await expectRefusal(of: "SET, INCR") { _ = try await store.pipelineResults(.set("a", 1), .incr("b")) }
+    #expect(try await store.dbsize() == 0)
+    _ = try await store.pipelineResults(.incr("{x}a"), .incr("{x}b"))
+    _ = try await store.run(Swap(first: "{x}a", second: "{x}b"), once: "{x}id")
   }
 
-  @available(*, deprecated)
-  @Test func `a method can still be passed as a function`() async throws {
-    let node: Node = try started(.refuse)
-    defer { node.stop() }
-    let commands: [KeyspaceCommand<Int>] = ["{x}a", "{x}b"].map(KeyspaceCommand.incr)
-    #expect(try await node.leader.transaction(commands).map { try $0.get() } == [1, 1])
-    let count: ([String]) async throws -> Int = node.leader.exists(keys:)
-    #expect(try await count(["{x}a", "{x}b"]) == 2)
-    // Without a place in the program, the message does not name one in Tern.
-    await #expect { try await count(["a", "b"]) } throws: {
-      ($0 as? TernError)?.message.hasPrefix("EXISTS: the keys ") == true
-    }
-  }
-
-  @available(*, deprecated)
-  @Test func `a simulated cluster checks as well`() throws {
+  @Test func `a simulated cluster checks as well`() async throws {
     let cluster = SimulatedCluster(seed: 1, nodes: 1, sentinels: 1, clients: 0)
     _ = cluster.run(for: .seconds(20), untilSettled: true)
     cluster.slotCheck = .warn
-    try cluster.write { db in
+    try await cluster.keyspace.transaction { db in
       try db.set("a", 1)
       try db.set("b", 2)
     }
     #expect(cluster.slotWarnings.count == 1)
-    _ = try cluster.leader().transaction([.incr("a"), .incr("b")])
+    _ = try await cluster.keyspace.pipelineResults([.incr("a"), .incr("b")])
     let line: Int = #line - 1
     #expect(cluster.slotWarnings.last?.hasPrefix("\(#fileID):\(line): INCR, INCR: the keys 'a' and 'b'") == true)
     cluster.slotCheck = .refuse
-    #expect(throws: TernError.self) { try cluster.read { db in (db.exists("a"), db.exists("b")) } }
-    #expect(throws: TernError.self) { try cluster.mget(keys: ["a", "b"]) }
+    await #expect(throws: TernError.self) { try await cluster.keyspace.read { db in (db.exists("a"), db.exists("b")) } }
+    #expect(throws: TernError.self) { try cluster.redisClient.mget(keys: ["a", "b"]) }
   }
 }

@@ -25,15 +25,15 @@ private final class StuckExecutor: TaskExecutor, @unchecked Sendable {
   private typealias Plain = Item<ByID>
 
   private static func connect(_ world: ModelWorld) async throws -> (
-    store: RedisClusterKeyspace, process: ModelWorld.Process
+    store: TernKeyspace, process: ModelWorld.Process
   ) {
     let client = try await world.connect()
-    try await client.store.collection(Plain.self).insert(Plain(id: 1, owner: "ada", rank: 0))
+    try await client.store.records(Plain.self).insert(Plain(id: 1, owner: "ada", rank: 0))
     return client
   }
 
-  private static func raise(_ store: RedisClusterKeyspace, on executor: any TaskExecutor) -> Task<Int?, any Error> {
-    Task(executorPreference: executor) { try await store.collection(Plain.self).update(1) { $0.rank += 1 }?.rank }
+  private static func raise(_ store: TernKeyspace, on executor: any TaskExecutor) -> Task<Int?, any Error> {
+    Task(executorPreference: executor) { try await store.records(Plain.self).update(1) { $0.rank += 1 }?.rank }
   }
 
   @Test(arguments: [1, 20]) func `tasks that do not run are overtaken, and lose no update`(count: Int) throws {
@@ -80,8 +80,8 @@ private final class StuckExecutor: TaskExecutor, @unchecked Sendable {
 
   @Test @MainActor func `a call that has to wait leaves the pool, and stays on its actor`() async throws {
     let server = try RedisServer(port: try FreePorts.one())
-    let store = try await RedisClusterKeyspace(["127.0.0.1:\(server.port)"], limit: .seconds(60))
-    let items = store.collection(Plain.self)
+    let store = try await RedisClusterKeyspace(["127.0.0.1:\(server.port)"], limit: .seconds(60)).keyspace
+    let items = store.records(Plain.self)
     try await items.insert(Plain(id: 1, owner: "ada", rank: 0))
     var hasMoved = false
     let tasks = (0..<30).map { _ in
@@ -95,7 +95,7 @@ private final class StuckExecutor: TaskExecutor, @unchecked Sendable {
       }
     }
     for task in tasks { try await task.value }
-    #expect(try await items.get(1, .leader)?.rank == 30 && hasMoved)
+    #expect(try await items.get(1)?.rank == 30 && hasMoved)
     withExtendedLifetime(server) {}
   }
 }

@@ -14,7 +14,7 @@ import Testing
   }
 
   @discardableResult
-  private static func add(_ times: [Int], to store: RedisClusterKeyspace) async throws -> [Int] {
+  private static func add(_ times: [Int], to store: TernKeyspace) async throws -> [Int] {
     try await store.transaction { db in
       try times.map { time in try db.insert(Visit.self) { Visit(id: $0, site: "a", time: time) }.id }
     }
@@ -68,7 +68,7 @@ import Testing
         }
         try await group.waitForAll()
       }
-      #expect(try await world.connect().store.collection(Visit.self).count(.leader) == 3, "seed \(seed)")
+      #expect(try await world.connect().store.records(Visit.self).count() == 3, "seed \(seed)")
     }
   }
 
@@ -85,7 +85,7 @@ import Testing
           try db.insert(Visit.self) { Visit(id: $0, site: "a", time: time) }
         }
       }
-      #expect(Set(try await store.collection(Visit.self).all(.leader).map(\.time)).count == count + 10)
+      #expect(Set(try await store.records(Visit.self).all().map(\.time)).count == count + 10)
     }
   }
 
@@ -104,7 +104,7 @@ import Testing
           let time = runs == 1 ? 200_000 : runs >= lastRun ? 199_999 : 100_000 + runs % 2 * 300_000 + runs
           if runs == lastRun {
             process.delay = (process.requestsLeft, 2000)
-            Task(executorPreference: world) { _ = try? await other.collection(Visit.self).delete(id) }
+            Task(executorPreference: world) { _ = try? await other.records(Visit.self).delete(id) }
           }
           try db.set(Partition("a")["seen \(lastRun)"], 1)
           return try db.exists(Visit.here.where(\.time >= time && \.time < time + 2))
@@ -142,7 +142,7 @@ import Testing
         }
       }
       #expect(runs < 40)
-      #expect(try await store.collection(Visit.self).all(.leader).map(\.time).sorted() == Array(1000..<1200))
+      #expect(try await store.records(Visit.self).all().map(\.time).sorted() == Array(1000..<1200))
     }
   }
 

@@ -2,7 +2,7 @@ import Tern
 import TernTesting
 import Testing
 
-/// Batches, migrations, reversible types and the other additions of commit c48d2730. See `NodeProgram`.
+/// Batches, migrations and reversible types. See `NodeProgram`.
 @Suite(.timeLimit(.minutes(5))) struct MigrationsProgram {
   struct Team: Record { var id: Int }
 
@@ -33,7 +33,7 @@ import Testing
 
   @Test func `records are changed in batches, and read as streams`() async throws {
     let node = try Node()
-    let players = node.collection(Player.self)
+    let players = node.keyspace.records(Player.self)
     try node.start()
     defer { node.stop() }
     var reports: Set<RecordProgress> = []
@@ -50,7 +50,7 @@ import Testing
     var scores: [Int] = []
     for try await player in players.order(by: \.score) { scores.append(player.score) }
     check(scores == [10, 20, 30])
-    var iterator: RecordStream<Player>.AsyncIterator = players.stream(.leader).makeAsyncIterator()
+    var iterator: RecordStream<Player>.AsyncIterator = players.stream().makeAsyncIterator()
     check(try await iterator.next()?.id == 1)
   }
 
@@ -58,50 +58,51 @@ import Testing
     let node = try Node()
     try node.start()
     defer { node.stop() }
-    let store: any KeyspaceLeading = node.leader
+    let store: TernKeyspace = node.keyspace
+    let patient = store.with(database: 0).with(timeLimit: .seconds(60)).with(durability: .configured)
     for isFirst in [true, false] {
-      check(try await node.transaction(once: "a") { db in try db.increment("runs") } == 1)
+      check(try await store.transaction(once: "a") { db in try db.increment("runs") } == 1)
       check(
         try await store.transaction(once: "b", rememberedFor: .seconds(3600)) { db in try db.increment("runs") } == 2)
-      try await node.transaction(once: "c", database: 0, within: .seconds(60), durability: .configured) {
+      try await patient.transaction(once: "c") {
         _ = try $0.increment("runs")
       }
       try await store.transaction(once: Partition(1)["d"]) { db in _ = try db.increment("runs") }
-      check(try await node.migrate("e") { db in try db.increment("runs") } == isFirst)
+      check(try await store.migrate("e") { db in try db.increment("runs") } == isFirst)
       check(try await store.migrate("f") { db in try db.increment("runs") } == isFirst)
     }
-    check(try node.get("runs") == 6)
+    check(try await store.get("runs") == 6)
   }
 
   @Test func `records are summed by group, replaced and removed`() async throws {
     let node = try Node()
-    let (teams, players) = (node.collection(Team.self), node.collection(Player.self))
+    let (teams, players) = (node.keyspace.records(Team.self), node.keyspace.records(Player.self))
     try node.start()
     defer { node.stop() }
     try await teams.insert(Team(id: 1))
     try await players.insert(Player(id: 1, score: 1, team: 1))
     let best = Player.where(\.score > 1)
-    try await node.transaction { db in
+    try await node.keyspace.transaction { db in
       try db.update(Player(id: 1, score: 5, team: 1))
       check(try db.exists(best))
     }
-    check(try node.read { db in try db.exists(best) })
-    check(try node.read { db in try db.sum(\.score, by: \.team, of: best) } == [1: 5])
-    check(try players.sum(\.score, by: \.team) == [1: 5])
-    check(try await node.transaction { db in try db.delete(Team(id: 1)) })
-    check(try await players.sum(\.score, by: \.team, .leader) == [nil: 5])
+    check(try await node.keyspace.read { db in try db.exists(best) })
+    check(try await node.keyspace.read { db in try db.sum(\.score, by: \.team, of: best) } == [1: 5])
+    check(try await players.sum(\.score, by: \.team) == [1: 5])
+    check(try await node.keyspace.transaction { db in try db.delete(Team(id: 1)) })
+    check(try await players.sum(\.score, by: \.team) == [nil: 5])
     let error = await #expect(throws: TernError.self) {
-      try await node.transaction { db in try db.update(Team(id: 1)) }
+      try await node.keyspace.transaction { db in try db.update(Team(id: 1)) }
     }
     check(error?.code == .notFound)
-    check(try await players.where(\.score == 5).update(fileID: #fileID, line: #line) { $0.score = 6 } == 1)
-    check(try await players.where(\.score == 5).delete(fileID: #fileID, line: #line) == 0)
-    check(try await players.delete(1, fileID: #fileID, line: #line))
+    check(try await players.where(\.score == 5).update { $0.score = 6 } == 1)
+    check(try await players.where(\.score == 5).delete() == 0)
+    check(try await players.delete(1))
   }
 
   @Test func `a reversible type keeps its old form until its version is final`() async throws {
     let node = try Node()
-    let coaches = node.collection(Coach.self)
+    let coaches = node.keyspace.records(Coach.self)
     try node.start()
     defer { node.stop() }
     try await coaches.insert(Coach(migrating: CoachV1(id: 1, name: "Ada")))

@@ -24,7 +24,7 @@ import Testing
     var configuration = Node.Configuration(directory: folder + "/first")
     let unsaved = try Node(configuration: configuration)
     try unsaved.start()
-    try unsaved.set("a", 1)
+    try await unsaved.keyspace.set("a", 1)
     unsaved.stop()
 
     configuration.backup = .init(to: location, keep: .seconds(3600), byteLimit: 1 << 20, restoresWhenEmpty: false)
@@ -39,7 +39,7 @@ import Testing
     let restored = try Node(configuration: configuration)
     try restored.start()
     defer { restored.stop() }
-    #expect(try restored.get("a") == 1)
+    #expect(try await restored.keyspace.get("a") == 1)
   }
 
   @Test func `backups and discovery are configured`() {
@@ -63,9 +63,9 @@ import Testing
     let _: (Bool, Bool) = (health.isStrictlyReady, node.isAlive)
     for member: Node.Member in try node.members where member.isUp && !member.isLeader {
       let _: (Node.Configuration.Endpoint?, String?) = (member.endpoint, member.zone)
-      if !member.isVoter { try await node.leader.addMember(member.id) }
-      try await node.leader.handOver(to: member.id)
-      try await node.leader.removeMember(member.id)
+      if !member.isVoter { try await node.addMember(member.id) }
+      try await node.handOver(to: member.id)
+      try await node.removeMember(member.id)
     }
   }
 }

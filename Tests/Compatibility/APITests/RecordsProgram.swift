@@ -44,8 +44,8 @@ import Testing
 
   @Test func `records are written, and read by id`() async throws {
     let node = try Node()
-    let tickets: RecordCollection<Ticket> = node.collection(Ticket.self)
-    node.register(CloseAll.self)
+    let tickets: TernRecords<Ticket> = node.keyspace.records(Ticket.self)
+    node.keyspace.register(CloseAll.self)
     try node.start()
     defer { node.stop() }
     let ticket = try await tickets.insert { id in Ticket(id: id, owner: "ada") }
@@ -53,21 +53,24 @@ import Testing
     try await tickets.update(ticket.id) { $0.priority = 1 }
     try await tickets.upsert(Ticket(id: 8, owner: "ada"), expiresIn: .seconds(3600))
     try await tickets.delete(7)
-    check(try tickets.get(ticket.id)?.priority == 1 && tickets.get([7, 8]).map { $0?.id } == [nil, 8])
-    check(try tickets.count() == 2 && tickets.key(of: 8) == "ticket:8" && tickets.problems().isEmpty)
-    #expect(try await node.leader.run(CloseAll(owner: "ada")) == 2)
-    #expect(try await tickets.get(8, .leader)?.state == .closed)
-    try node.write { db in try db.insert(Ticket(id: 9, owner: "eve")) }
-    #expect(try node.read { db in try db.all(Ticket.where(\.state == .open)).map(\.id) } == [9])
+    check(try await tickets.get(ticket.id)?.priority == 1)
+    check(try await tickets.get([7, 8]).map { $0?.id } == [nil, 8])
+    check(try await tickets.count() == 2)
+    check(try await tickets.key(of: 8) == "ticket:8")
+    check(try await tickets.problems().isEmpty)
+    #expect(try await node.keyspace.run(CloseAll(owner: "ada")) == 2)
+    #expect(try await tickets.get(8)?.state == .closed)
+    try await node.keyspace.transaction { db in try db.insert(Ticket(id: 9, owner: "eve")) }
+    #expect(try await node.keyspace.read { db in try db.all(Ticket.where(\.state == .open)).map(\.id) } == [9])
   }
 
   @Test func `an older version is migrated, and a unique index refuses a duplicate`() async throws {
     let node = try Node()
-    let customers = node.collection(Customer.self)
+    let customers = node.keyspace.records(Customer.self)
     try node.start()
     defer { node.stop() }
-    try node.set("people:ada", #"{"id":"ada","mail":"ada@example.com"}"#)
-    #expect(try customers.get("ada")?.email == "ada@example.com")
+    try await node.keyspace.set("people:ada", #"{"id":"ada","mail":"ada@example.com"}"#)
+    #expect(try await customers.get("ada")?.email == "ada@example.com")
     let error = await #expect(throws: TernError.self) {
       try await customers.insert(Customer(id: "eve", email: "ada@example.com"))
     }
@@ -76,7 +79,7 @@ import Testing
 
   @Test func `queries select, order and page`() async throws {
     let node = try Node()
-    let tickets = node.collection(Ticket.self)
+    let tickets = node.keyspace.records(Ticket.self)
     try node.start()
     defer { node.stop() }
     for id in 1...4 {
@@ -84,30 +87,31 @@ import Testing
       try await tickets.insert(
         Ticket(id: id, owner: id < 4 ? "ada" : "bob", opened: opened, tags: ["t\(id)"], priority: id))
     }
-    let newest: RecordSelection<Ticket> = tickets.where(\.owner == "ada").order(by: \.opened, .descending)
-    let page: RecordPage<Ticket> = try newest.page(2)
+    let newest: TernSelection<Ticket> = tickets.where(\.owner == "ada").order(by: \.opened, .descending)
+    let page: RecordPage<Ticket> = try await newest.page(2)
     #expect(page.map(\.id) == [3, 2] && page.unreadableCount == 0)
     let cursor = RecordCursor(try #require(page.next).description)
-    #expect(try await newest.page(2, after: cursor, .leader).records.map(\.id) == [1])
-    check(try newest.first()?.id == 3 && newest.count() == 3)
-    let plan: RecordQueryPlan = try newest.explain()
+    #expect(try await newest.page(2, after: cursor).records.map(\.id) == [1])
+    check(try await newest.first()?.id == 3)
+    check(try await newest.count() == 3)
+    let plan: RecordQueryPlan = try await newest.explain()
     #expect(!plan.scans && !plan.sorts && plan.indexes.count == 1)
 
-    func ids(_ condition: RecordCondition<Ticket>) throws -> [Int] {
-      try tickets.where(condition).all().map(\.id).sorted()
+    func ids(_ condition: RecordCondition<Ticket>) async throws -> [Int] {
+      try await tickets.where(condition).all().map(\.id).sorted()
     }
-    #expect(try ids(\.priority < 2 || \.priority >= 4) == [1, 4])
-    #expect(try ids(\.priority > 1 && \.priority <= 2) == [2])
-    #expect(try ids(\.owner != "ada") == [4])
-    #expect(try ids(.within(\.priority, 2...3) && !.oneOf(\.priority, [3])) == [2])
-    #expect(try ids(.contains(\.tags, "t1") || .containsAny(\.tags, ["t2", "t9"])) == [1, 2])
-    #expect(try ids(.hasPrefix(\.owner, "a") && .satisfies { $0.id.isMultiple(of: 2) }) == [2])
-    #expect(try ids(.all) == [1, 2, 3, 4])
+    #expect(try await ids(\.priority < 2 || \.priority >= 4) == [1, 4])
+    #expect(try await ids(\.priority > 1 && \.priority <= 2) == [2])
+    #expect(try await ids(\.owner != "ada") == [4])
+    #expect(try await ids(.within(\.priority, 2...3) && !.oneOf(\.priority, [3])) == [2])
+    #expect(try await ids(.contains(\.tags, "t1") || .containsAny(\.tags, ["t2", "t9"])) == [1, 2])
+    #expect(try await ids(.hasPrefix(\.owner, "a") && .satisfies { $0.id.isMultiple(of: 2) }) == [2])
+    #expect(try await ids(.all) == [1, 2, 3, 4])
   }
 
   @Test func `a live query reports the differences`() async throws {
     let node = try Node()
-    let tickets = node.collection(Ticket.self)
+    let tickets = node.keyspace.records(Ticket.self)
     try node.start()
     defer { node.stop() }
     let live: LiveQuery<Ticket> = tickets.where(\.state == .open).observe(limit: 20)
@@ -123,10 +127,9 @@ import Testing
   }
 
   @Test func `a simulated cluster has collections`() async throws {
-    let cluster = SimulatedCluster(seed: 7, clients: 0, durability: .quorum, storage: .always)
-    let tickets = cluster.collection(Ticket.self)
-    #expect(cluster.run(for: .seconds(20), untilSettled: true))
+    let cluster = SimulatedCluster(seed: 7, instances: 3)
+    let tickets = cluster.keyspace.records(Ticket.self)
     try await tickets.insert(Ticket(id: 1, owner: "ada"))
-    #expect(try tickets.where(\.owner == "ada").count() == 1)
+    #expect(try await tickets.where(\.owner == "ada").count() == 1)
   }
 }

@@ -3,7 +3,7 @@ import TernServices
 import TernTesting
 import Testing
 
-/// Transactions, partitions and references as commit 929bcfcd has them. See `NodeProgram`.
+/// Transactions, partitions and references. See `NodeProgram`.
 @Suite(.timeLimit(.minutes(5))) struct TransactionsProgram {
   struct Project: Record { var id: Int }
 
@@ -29,7 +29,7 @@ import Testing
 
   struct SoldOut: Error {}
 
-  private func order(from store: any KeyspaceLeading) async throws -> Order {
+  private func order(from store: TernKeyspace) async throws -> Order {
     try await store.transaction { db in
       let order = try db.insert(Order.self) { Order(id: $0, item: "pen", amount: 1) }
       guard try db.increment(Partition("pen")["stock"], by: -1) >= 0 else { throw SoldOut() }
@@ -38,12 +38,12 @@ import Testing
     }
   }
 
-  private func sellOut(_ store: any KeyspaceLeading) async throws {
-    let (orders, deliveries) = (store.collection(Order.self), Services(store).jobs(Delivery.self))
+  private func sellOut(_ store: TernKeyspace) async throws {
+    let (orders, deliveries) = (store.records(Order.self), Services(store).jobs(Delivery.self))
     _ = try await store.increment(Partition("pen")["stock"])
     let first = try await order(from: store)
     await #expect(throws: SoldOut.self) { try await order(from: store) }
-    check(try await orders.where(\.item == "pen").all(.leader).map(\.id) == [first.id])
+    check(try await orders.where(\.item == "pen").all().map(\.id) == [first.id])
     check(try await deliveries.counts().waiting == 1)
   }
 
@@ -53,24 +53,24 @@ import Testing
     let node = try Node(configuration: configuration)
     try node.start()
     defer { node.stop() }
-    try await sellOut(node.leader)
+    try await sellOut(node.keyspace)
   }
 
   @Test func `a transaction runs on every simulated instance`() async throws {
     let cluster = SimulatedCluster(seed: 1, instances: 3)
     for (number, instance) in cluster.instances.enumerated() {
-      check(try await instance.transaction { db in try db.increment("visits") } == number + 1)
+      check(try await instance.keyspace.transaction { db in try db.increment("visits") } == number + 1)
     }
   }
 
   @Test func `references restrict and cascade`() async throws {
     let node = try Node()
     let (projects, topics, invoices) = (
-      node.collection(Project.self), node.collection(Topic.self), node.collection(Invoice.self)
+      node.keyspace.records(Project.self), node.keyspace.records(Topic.self), node.keyspace.records(Invoice.self)
     )
     try node.start()
     defer { node.stop() }
-    try await node.transaction { db in
+    try await node.keyspace.transaction { db in
       let project = try db.insert(Project.self) { Project(id: $0) }
       try db.insert(Topic(id: 1, project: project.id))
       try db.insert(Invoice(id: 1, project: project.id))
@@ -79,6 +79,8 @@ import Testing
     await #expect(throws: TernError.self) { try await projects.delete(1) }
     try await invoices.update(1) { $0.project = nil }
     try await projects.delete(1)
-    check(try topics.count() == 0 && invoices.count() == 1 && invoices.problems().isEmpty)
+    check(try await topics.count() == 0)
+    check(try await invoices.count() == 1)
+    check(try await invoices.problems().isEmpty)
   }
 }

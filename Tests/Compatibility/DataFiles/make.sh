@@ -9,6 +9,7 @@
 # ACCOUNTS is accounts.swift, built like SERVICES, for those that c48d2730 has added.
 # PROJECTS is projects.swift, built like SERVICES, for those that ede58a99 has added.
 # VALUES is values.swift, built like SERVICES, for those that c7d93488 has added.
+# After c7d93488, Trio and Embedding are only in Tests/Processes.
 #
 #   git worktree add ../old 2de9dd34
 #   cp Tests/Compatibility/DataFiles/services.swift ../old/Samples/Trio/main.swift && cp Tests/Compatibility/DataFiles/records.swift ../old/Samples/Embedding/main.swift

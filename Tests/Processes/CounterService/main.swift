@@ -62,6 +62,7 @@ let node: Node = await exitOnError {
   return try Node(configuration: configuration, logger: logger)
 }
 
+let store: TernKeyspace = node.keyspace
 let counters = Namespace("counter")
 
 /// Tells clients what to conclude: 503 means that nothing was counted, so they can try again; 500 means that the
@@ -80,7 +81,7 @@ router.post("/counters/:name") { request, context -> String in
   let name = try context.parameters.require("name")
   return try await asResponse {
     // Here or on the instance that leads, acknowledged by two of three; a failover is waited for.
-    let (sum, token) = try await ConsistencyToken.ofWrites { try await node.leader.incr(counters[name]) }
+    let (sum, token) = try await ConsistencyToken.ofWrites { try await store.incr(counters[name]) }
     return "\(sum) \(token?.description ?? "")\n"
   }
 }
@@ -95,7 +96,7 @@ router.get("/counters/:name") { request, context -> String in
     consistency = .leader
   }
   return try await asResponse {
-    let sum = try await node.read(consistency) { db in try db.get(counters[name], as: Int.self) }
+    let sum = try await store.with(consistency: consistency).read { db in try db.get(counters[name], as: Int.self) }
     return "\(sum ?? 0)\n"
   }
 }
@@ -105,7 +106,7 @@ router.get("/health") { _, _ -> String in
     let topology = try node.topology
     guard topology.isConnected else { throw HTTPError(.serviceUnavailable, message: "not connected to the leader") }
     // Succeeds if the leader can be reached and has a quorum.
-    _ = try await node.read(.leader, within: .seconds(1)) { db in db.exists("") }
+    _ = try await store.with(timeLimit: .seconds(1)).read { db in db.exists("") }
     return "\(topology.role.rawValue)\n"
   }
 }

@@ -6,7 +6,7 @@
 # Exit status 0: no acknowledged increment was lost, and none was counted twice. CONFIGURATION=debug builds faster;
 # KILL=1 ends each instance with SIGKILL instead of SIGTERM; CLIENTS=4 is the number of clients; PROGRAM is an existing build.
 set -euo pipefail
-here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
+here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd -P)
 . "$here/../../../Samples/setup.sh"
 require_port BASE_PORT
 rounds=${1:-1}

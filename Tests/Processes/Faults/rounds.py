@@ -27,7 +27,7 @@ Clients: each of three hosts has a writer and a reader. They begin each round sp
 error. If there are sentinels, they find the primary through redis-py's Sentinel client instead. Two more clients are connected to the
 current primary and stay with it, whatever happens. Writers add unique members to a set, and set a register to unique values, which all
 clients read, a third of the time through a script. In the mode swift the data nodes are Swift programs (Tests/Processes/Member) with more clients in
-the same process: two that use the leader, wherever it is, and one that writes and reads with closures on its own node.
+the same process: a writer with single commands, a reader, and one that writes and reads with closures and has a short time limit.
 
 The results of each mode:
   lost        acknowledged members that are missing from the set after the cluster has recovered, at the end of their round or of the last one

@@ -61,18 +61,18 @@ import Testing
     final class Flags: Sendable { let hasBegun = Atomic(false), mayEnd = Atomic(false) }
     let trio = try await NodeTrio(isFirstKillable: false)
     let leader = try #require(trio[try await trio.leader()])
-    try await leader.leader.set("k", "committed")
+    try await leader.keyspace.set("k", "committed")
     for node in trio.all {
       try await waitUntil("snapshots") {
-        _ = try await node.leader.get("k", as: String.self)
+        _ = try await node.keyspace.get("k", as: String.self)
         return node.reads.settled(.local) != nil
       }
     }
-    try await leader.leader.set("other", "commits the first snapshots")
+    try await leader.keyspace.set("other", "commits the first snapshots")
     let flags = Flags()
     defer { flags.mayEnd.store(true, ordering: .relaxed) }
     Thread {
-      try? leader.write { db in
+      try? leader.localData.write { db in
         try db.set("k", "open")
         flags.hasBegun.store(true, ordering: .relaxed)
         while !flags.mayEnd.load(ordering: .relaxed) {}
@@ -83,7 +83,7 @@ import Testing
     try await Task.sleep(for: .milliseconds(600))
     for node in trio.all {
       try await waitUntil("a read") {
-        (try? await node.leader(within: .milliseconds(200)).get("k", as: String.self)) == "committed"
+        (try? await node.keyspace.with(timeLimit: .milliseconds(200)).get("k", as: String.self)) == "committed"
       }
     }
     flags.mayEnd.store(true, ordering: .relaxed)

@@ -29,13 +29,13 @@ import Testing
     defer { withExtendedLifetime(directory) { node.stop() } }
     try await TestSupport.waitUntil("a cluster", within: .seconds(120)) { try node.health.tolerance == 1 }
     let own = try #require(try node.members.first { $0.endpoint?.port == first + 2 })
-    if own.isLeader { try await node.leader.handOver() }
+    if own.isLeader { try await node.handOver() }
 
-    try await node.leader.set("hold", "ada", expiresIn: .seconds(1800))
+    try await node.keyspace.set("hold", "ada", expiresIn: .seconds(1800))
     try await TestSupport.waitUntil("agreement", within: .seconds(120)) { try await node.compareMembers().allAgree }
     var isFirstRun = true
     try await TransactionPlants.$planted.withValue(.expiresOnFollower) {
-      try await node.transaction { db in
+      try await node.keyspace.transaction { db in
         // Stands for a follower that has not yet received a longer lifetime when the old one ends.
         if isFirstRun { db.database.engine.leaderClockOffset += 3_600_000 }
         // The planted bug has removed the key for good, so a second read would conflict for ever.
@@ -43,7 +43,7 @@ import Testing
         isFirstRun = false
       }
     }
-    #expect(try !node.read { $0.exists("hold") })
+    #expect(try !node.localData.read { $0.exists("hold") })
 
     let comparison = try await node.compareMembers()
     #expect(comparison.differences.map(\.member) == [own.id])
@@ -53,7 +53,7 @@ import Testing
       try otherInfo.info("persistence")["tern_check_difference0"] == "\(own.id) 'hold' (missing)"
     }
     try await TestSupport.waitUntil("the copy", within: .seconds(120)) { try await node.compareMembers().allAgree }
-    #expect(try node.read { $0.exists("hold") })
+    #expect(try node.localData.read { $0.exists("hold") })
     try await TestSupport.waitUntil("files in tern-aside") {
       FileManager.default.fileExists(atPath: directory.file("tern-aside"))
     }

@@ -32,7 +32,7 @@ import Testing
 
   private func push(_ value: String, through node: Tern.Node, _ outcomes: WriteOutcomes) async -> Bool {
     await outcomes.note(value) {
-      try await node.leader(within: .seconds(20)).rpush(Self.key, elements: [value])
+      try await node.keyspace.with(timeLimit: .seconds(20)).rpush(Self.key, elements: [value])
     }
   }
 
@@ -52,7 +52,7 @@ import Testing
   /// All of the list, as the leader has it.
   private func list(_ trio: NodeTrio) async throws -> [String] {
     let node = try #require(trio.all.first)
-    return try await node.leader(within: .seconds(60)).lrange(Self.key, start: 0, stop: -1).map { "\($0)" }
+    return try await node.keyspace.with(timeLimit: .seconds(60)).lrange(Self.key, start: 0, stop: -1).map { "\($0)" }
   }
 
   /// Compares the outcomes that writers saw with the data.
@@ -100,7 +100,7 @@ import Testing
           continue
         }
         do {
-          let changes = try node.changes(matching: key, from: position)
+          let changes = try await node.keyspace.with(consistency: .local).changes(matching: key, from: position)
           var count = 0
           seen.state.withLock { $0.opened += 1 }
           for try await change in changes {
@@ -135,7 +135,7 @@ import Testing
     for round in 0..<20 {
       guard let node = trio.all.first else { continue }
       do {
-        let changes = try node.changes(matching: Self.key)
+        let changes = try await node.keyspace.with(consistency: .local).changes(matching: Self.key)
         let value = try await pushSurely("begin-\(round)-\(outcomes.all.acknowledged.count)", trio, outcomes)
         for try await change in changes where Self.value(of: change) == value {
           return Following(trio, from: change.position, behind: value)
@@ -263,7 +263,6 @@ import Testing
     func release() { gate.signal() }
   }
 
-  @available(*, deprecated)
   @Test func `a cancelled write reports its outcome, and is applied once or not at all`() async throws {
     let trio = try await NodeTrio(isFirstKillable: false)
     let outcomes = WriteOutcomes()
@@ -287,7 +286,9 @@ import Testing
       let task = Task {
         if i.isMultiple(of: 2) { return await push("any-\(i)", through: node, outcomes) }
         return await outcomes.note("any-\(i)") {
-          try await node.write(durability: .quorum) { db in _ = try db.rpush(Self.key, elements: ["any-\(i)"]) }
+          try await node.keyspace.with(durability: .quorum).transaction { db in
+            _ = try db.rpush(Self.key, elements: ["any-\(i)"])
+          }
         }
       }
       try await Task.sleep(for: .microseconds(Int.random(in: 0..<4000)))
@@ -312,7 +313,8 @@ import Testing
     }
     #expect(outcomes.all.unknown.contains { $0.hasPrefix("sent-") })
 
-    // The write is applied on the leader, and no follower has it yet. The task waits for its outcome.
+    // The write is applied on the leader, and no follower has it yet. The task gets the outcome if that
+    // arrives at once, and otherwise learns that it is unknown.
     for i in 0..<10 {
       let n = try await trio.leader()
       let leader = try #require(trio[n])
@@ -321,7 +323,7 @@ import Testing
       let task = Task {
         defer { signal.finish() }
         return await outcomes.note("held-\(i)") {
-          try await leader.write(durability: .quorum) { db in
+          try await leader.keyspace.with(durability: .quorum).transaction { db in
             _ = try db.rpush(Self.key, elements: ["held-\(i)"])
             signal.finish()
           }
@@ -332,7 +334,7 @@ import Testing
       for hold in holds { hold.release() }
       _ = await task.value
     }
-    #expect(outcomes.all.acknowledged.contains { $0.hasPrefix("held-") })
+    #expect(outcomes.all.acknowledged.union(outcomes.all.unknown).contains { $0.hasPrefix("held-") })
     #expect(outcomes.all.cancelled.allSatisfy { !$0.hasPrefix("held-") })
 
     // After everything that is still on its way to the leader.

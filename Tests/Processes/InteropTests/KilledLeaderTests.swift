@@ -5,8 +5,7 @@ import TestSupport
 import Testing
 
 /// Programs that are members of a quorum, each with its sentinel. Their own tasks write through the Swift API: with
-/// closures (`write(durability: .quorum)`), which succeed on the leader, and through `leader`, which works on every
-/// node.
+/// transactions, which have a short time limit, and with single commands.
 @Suite(.long, .serialized, .timeLimit(.minutes(15))) struct KilledLeaderTests {
   private func makeMembers() async throws -> [MemberProcess] {
     let first = try FreePorts.consecutive(6)
@@ -44,14 +43,20 @@ import Testing
     }
   }
 
-  /// Finds the leader, where closures succeed.
+  /// The replication section of `INFO`, or an empty text if the member does not answer.
+  private func replicationInfo(of member: MemberProcess) async -> String {
+    let connection = try? await RedisConnection.connect(to: .loopback(member.port), commandTimeout: .seconds(15))
+    return (try? await connection?.send("INFO", "replication").text) ?? ""
+  }
+
+  /// Finds the leader. Its closures must succeed, because a deposed leader may not have noticed its successor.
   private func findLeader(of members: [MemberProcess]) async throws -> Int {
     func closures(_ member: MemberProcess) -> Int { member.ledger.successes["\(member.name)-closures", default: 0] }
     for member in members where member.isRunning { try member.listen() }
     let before = members.map(closures)
     return try await wait("a leader whose closures succeed", members) {
       for (number, member) in members.enumerated() where member.isRunning && closures(member) > before[number] {
-        return .done(number)
+        if await replicationInfo(of: member).contains("role:master") { return .done(number) }
       }
       return .missing("none has succeeded since")
     }
@@ -62,9 +67,8 @@ import Testing
   private func waitForTrust(in members: [MemberProcess]) async throws {
     _ = try await wait("members that vouch for their data", members) { () -> Attempt<Bool> in
       for member in members {
-        let connection = try? await RedisConnection.connect(to: .loopback(member.port), commandTimeout: .seconds(15))
-        let info = try? await connection?.send("INFO", "replication").text
-        guard info?.contains("tern_trusted:1") == true else { return .missing("\(member.name) does not") }
+        let info = await replicationInfo(of: member)
+        guard info.contains("tern_trusted:1") else { return .missing("\(member.name) does not") }
       }
       return .done(true)
     }
@@ -74,7 +78,13 @@ import Testing
     async throws
   {
     let members = try await makeMembers()
-    for member in members { try begin(member) }
+    // An election may be too fast for any call to be refused, so the first member begins without a majority.
+    try begin(members[0])
+    _ = try await wait("a write that is refused", [members[0]]) { () -> Attempt<Bool> in
+      members[0].ledger.codes["m0-closures", default: []].contains("unavailable") && !members[0].ledger.refused.isEmpty
+        ? .done(true) : .missing("there was none")
+    }
+    for member in members.dropFirst() { try begin(member) }
     var leaders: Set<Int> = []
     var hasLostAnswers = false
     // The leader may change between two of these steps. Then perhaps no call was waiting for an answer, and the round
@@ -140,7 +150,7 @@ import Testing
     #expect(acknowledged.count > 50 && !refused.isEmpty && hasLostAnswers && leaders.count > 1)
     let codes = ledgers.reduce(into: [String: Set<String>]()) { all, ledger in all.merge(ledger.codes) { $0.union($1) }
     }
-    #expect(codes.contains { $0.key.hasSuffix("-closures") && $0.value.contains("readOnly") }, "\(codes)")
+    #expect(codes.contains { $0.key.hasSuffix("-closures") && $0.value.contains("unavailable") }, "\(codes)")
     for member in members { try await member.kill() }
   }
 }

@@ -104,7 +104,7 @@ final class NodeTrio: Sendable {
       for (n, port) in self.ports.enumerated() {
         guard let node = self[n] else { continue }
         do {
-          _ = try await node.read(.leader, within: .seconds(2)) { db in db.count }
+          _ = try await node.keyspace.with(timeLimit: .seconds(2)).read { db in db.count }
           let topology = try node.topology
           guard topology.isConnected else { return .missing("\(port) is not connected") }
           named.insert(topology.role == .primary ? port : topology.primary?.port ?? 0)

@@ -30,23 +30,25 @@ import Testing
   func `records are found by their indexes, a cursor goes on, and no id is used twice`(version: String) async throws {
     let folder = try TemporaryDirectory(dataFiles: "\(version)/records")
     let node = try Node(configuration: .init(directory: folder.path, persistence: .appendOnly(.everySecond)))
-    let (tickets, customers) = (node.collection(Ticket.self), node.collection(Customer.self))
+    let (tickets, customers) = (node.keyspace.records(Ticket.self), node.keyspace.records(Customer.self))
     try node.start()
     defer { withExtendedLifetime(folder) { node.stop() } }
 
-    #expect(try tickets.count() == 4)
-    #expect(try tickets.problems().isEmpty)
-    #expect(try tickets.where(\.state == .closed).all().map(\.id) == [2])
-    let urgent = try #require(try tickets.where(.contains(\.tags, "urgent")).first())
+    #expect(try await tickets.count() == 4)
+    #expect(try await tickets.problems().isEmpty)
+    #expect(try await tickets.where(\.state == .closed).all().map(\.id) == [2])
+    let urgent = try #require(try await tickets.where(.contains(\.tags, "urgent")).first())
     #expect(urgent.id == 3 && urgent.priority == 1 && urgent.opened == Date(timeIntervalSince1970: 1_700_000_002.25))
-    let cursor = try #require(try node.get("cursor", as: String.self).flatMap(RecordCursor.init))
+    let cursor = try #require(try await node.keyspace.get("cursor", as: String.self).flatMap(RecordCursor.init))
     #expect(
-      try tickets.where(\.owner == "ada").order(by: \.opened, .descending).page(9, after: cursor).map(\.id) == [2, 1])
+      try await tickets.where(\.owner == "ada").order(by: \.opened, .descending).page(9, after: cursor).map(\.id) == [
+        2, 1,
+      ])
     // The fifth was deleted.
     #expect(try await tickets.insert { Ticket(id: $0, owner: "eve", state: .open, opened: .now, tags: []) }.id == 6)
 
     let id = try #require(UUID(uuidString: "00010203-0405-0607-0809-0A0B0C0D0E0F"))
-    #expect(try customers.get(id)?.names == ["Ada", "Lovelace"])
+    #expect(try await customers.get(id)?.names == ["Ada", "Lovelace"])
     let error = await #expect(throws: TernError.self) { try await customers.insert(Customer(email: "ada@example.com")) }
     #expect(error?.code == .duplicate)
   }

@@ -18,6 +18,7 @@ import Testing
     #expect(try await store.get(Key<Data>("typed-data")) == Data([0, 255]))
     #expect(try await store.get(Key<UUID>("typed-uuid")) == id)
     #expect(try await store.get(Key<[String]>("typed-list")) == ["pen", "ink"])
-    #expect(try await store.update("updated-text") { (_: inout String?) in } == "Hello")
+    // In that release, `update` stored JSON even under a plain name.
+    #expect(try await store.update(Key<String>("updated-text")) { (_: inout String?) in } == "Hello")
   }
 }

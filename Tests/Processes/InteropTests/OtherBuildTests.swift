@@ -30,7 +30,7 @@ private struct Order: Delivered {
     let client = try TestClient(port: ports[0])
     try client.expectOK("CONFIG", "SET", "repl-diskless-sync-delay", "0")
     let node = try Node(configuration: .init(replicaOf: .init(host: "127.0.0.1", port: ports[0])))
-    let orders = node.collection(Order.self)
+    let orders = node.keyspace.records(Order.self)
     try node.start()
     defer { node.stop() }
 
@@ -39,9 +39,9 @@ private struct Order: Delivered {
     }
     func conflicts(_ query: RecordQuery<Order>, with command: [String]) async throws -> Bool {
       for id in 1...5 { #expect(try client.command(put(id, "i\(id)", id)).text == "OK") }
-      _ = try await orders.count(.leader)
+      _ = try await orders.count()
       var runs = 0
-      try await node.transaction { db in
+      try await node.keyspace.transaction { db in
         try db.set("found", try db.first(query)?.id ?? 0)
         runs += 1
         if runs == 1 { _ = try client.command(command) }

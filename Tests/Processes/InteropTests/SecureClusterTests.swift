@@ -11,7 +11,7 @@ import Testing
     let trio = try await NodeTrio(isFirstKillable: false, certificates)
     let first = try await trio.leader()
     let follower = try #require(trio[(first + 1) % 3])
-    try await follower.leader.set("a", "1")
+    try await follower.keyspace.set("a", "1")
 
     // Nodes and their sentinels refuse clients without TLS.
     for port in [trio.ports[first], trio.ports[first] + 3] {
@@ -23,7 +23,7 @@ import Testing
     let second = try await trio.leader()
     #expect(second != first)
     let other = try #require(trio[3 - first - second])
-    #expect(try await other.leader.get("a", as: String.self) == "1")
+    #expect(try await other.keyspace.get("a", as: String.self) == "1")
     try await trio.start(first)
     _ = try await trio.leader()
     try await trio.end()

@@ -46,15 +46,15 @@ struct Count: CustomCommand {
 }
 
 struct Counting: Service {
-  let node: Node
+  let store: TernKeyspace
   let services: Services
 
   func run() async throws {
     await cancelWhenGracefulShutdown {
       while !Task.isCancelled {
         try? await services.withLock("number") { fence in
-          let number = try await node.leader.get("number", as: Int.self) ?? 0
-          try await node.leader.run(Count(number: number + 1, fence: fence))
+          let number = try await store.get("number", as: Int.self) ?? 0
+          try await store.run(Count(number: number + 1, fence: fence))
         }
         try? await Task.sleep(for: .milliseconds(50))
       }
@@ -67,21 +67,22 @@ let logger = Logger(label: "trio")
 do {
   let configuration = try Node.Configuration(environment: ProcessInfo.processInfo.environment)
   let node = try Node(configuration: configuration, logger: logger)
-  let services = Services(node, logger: logger)
-  node.register(Tick.self, Look.self, Count.self)
+  let store = node.keyspace
+  let services = Services(store, logger: logger)
+  store.register(Tick.self, Look.self, Count.self)
 
   let ticks = try services.recurring("tick", .cron("* * * * * *"), missed: .runAll) { second, job in
-    try await node.leader.run(Tick(second: Int(second.timeIntervalSince1970), job: job.ticket))
+    try await store.run(Tick(second: Int(second.timeIntervalSince1970), job: job.ticket))
   }
 
   let lookout = services.leading("lookout") { fence in
     while true {
-      try await node.leader.run(Look(fence: fence))
+      try await store.run(Look(fence: fence))
       try await Task.sleep(for: .milliseconds(200))
     }
   }
 
-  let counting = Counting(node: node, services: services)
+  let counting = Counting(store: store, services: services)
   let group = ServiceGroup(
     services: [node, ticks, lookout, counting], gracefulShutdownSignals: [.sigint, .sigterm], logger: logger)
   try await group.run()

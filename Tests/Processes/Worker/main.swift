@@ -7,8 +7,7 @@ import TernServices
 import UnixSignals
 
 // A service that computes, blocks and traps on request, for Tests/Processes/Faults/program.py. The `TERN_` variables
-// configure it. All the time, it updates one record, takes one lock, and enqueues and runs jobs. It uses only the API
-// of commit c48d2730.
+// configure it. All the time, it updates one record, takes one lock, and enqueues and runs jobs.
 //
 //   < compute    enqueues a job that takes the lock and keeps every thread of its instance's pool busy
 //   < block      runs a transaction that blocks, beside a thread that computes
@@ -34,15 +33,15 @@ func tell(_ event: String) { FileHandle.standardOutput.write(Data("\(event)\n".u
 final class Instance: Service {
   private let node: Node
   private let services: Services
-  private let totals: RecordCollection<Total>
+  private let totals: TernRecords<Total>
   private let chores: JobQueue<Chore>
   private let isHeld: Atomic<Bool> = Atomic(false)
   private static let lease: Duration = .seconds(5)
 
   init(_ node: Node, logger: Logger) {
     self.node = node
-    services = Services(node, logger: logger)
-    totals = node.collection(Total.self)
+    services = Services(node.keyspace, logger: logger)
+    totals = node.keyspace.records(Total.self)
     chores = services.jobs(Chore.self)
   }
 
@@ -117,7 +116,7 @@ final class Instance: Service {
   }
 
   private func update() async throws {
-    if try await totals.get(1, .leader) == nil {
+    if try await totals.get(1) == nil {
       try await totals.insert(Total(id: 1, count: 1))
     } else {
       try await totals.update(1) { $0.count += 1 }
@@ -150,7 +149,7 @@ final class Instance: Service {
   private func block() async throws {
     isHeld.store(true, ordering: .relaxed)
     Thread.detachNewThread { self.compute() }
-    try await node.transaction { db in
+    try await node.keyspace.transaction { db in
       tell("blocking")
       while isHeld.load(ordering: .relaxed) { Thread.sleep(forTimeInterval: 0.1) }
       try db.set("unblocked", 1)

@@ -15,7 +15,7 @@ private struct Sale: Record {
     func draw(_ range: ClosedRange<Int>) -> Int { Int.random(in: range, using: &random) }
     let node = try runningNode()
     defer { node.stop() }
-    let sales = node.collection(Sale.self)
+    let sales = node.keyspace.records(Sale.self)
     // More than a query reads under the lock.
     let all = (1...600).map {
       Sale(
@@ -23,7 +23,7 @@ private struct Sale: Record {
         price: Foundation.Decimal(draw(1...40)) / 10, tags: [draw(0...5), draw(0...5)], weight: Double(draw(0...99)) / 4
       )
     }
-    try node.write { db in for sale in all { try db.insert(sale) } }
+    try node.standalone().write { db in for sale in all { try db.insert(sale) } }
     let cases: [(RecordCondition<Sale>, (Sale) -> Bool)] = [
       (.all, { _ in true }), (\.shop == 1, { $0.shop == 1 }), (\.shop == 9, { _ in false }),
       (\.count == 2, { $0.count == 2 }),
@@ -38,39 +38,43 @@ private struct Sale: Record {
     for (number, (condition, holds)) in cases.enumerated() {
       let (query, found) = (sales.where(condition), all.filter(holds))
       let discounts = found.compactMap { $0.discount.map(Int.init) }
-      #expect(try query.sum(\.count) == found.map(\.count).reduce(0, +), "\(number)")
-      #expect(try query.sum(\.id) == found.map(\.id).reduce(0, +), "\(number)")
-      #expect(try await query.sum(\.price, .leader) == found.map(\.price).reduce(0, +), "\(number)")
-      #expect(try node.read { try $0.sum(\.weight, of: query.query) } == found.map(\.weight).reduce(0, +), "\(number)")
+      #expect(try await query.sum(\.count) == found.map(\.count).reduce(0, +), "\(number)")
+      #expect(try await query.sum(\.id) == found.map(\.id).reduce(0, +), "\(number)")
+      #expect(try await query.sum(\.price) == found.map(\.price).reduce(0, +), "\(number)")
       #expect(
-        try query.average(\.discount)
+        try node.standalone().read { try $0.sum(\.weight, of: query.query) } == found.map(\.weight).reduce(0, +),
+        "\(number)")
+      #expect(
+        try await query.average(\.discount)
           == (discounts.isEmpty ? nil : Double(discounts.reduce(0, +)) / Double(discounts.count)))
+      #expect(try await query.minimum(\.discount).map(Int.init) == discounts.min())
+      #expect(try await query.maximum(\.price) == found.map(\.price).max())
       #expect(
-        try query.minimum(\.discount).map(Int.init) == discounts.min()
-          && query.maximum(\.price) == found.map(\.price).max())
-      #expect(
-        try query.count(by: \.discount) == Dictionary(grouping: found, by: \.discount).mapValues(\.count), "\(number)")
+        try await query.count(by: \.discount) == Dictionary(grouping: found, by: \.discount).mapValues(\.count),
+        "\(number)")
       let sums: [Int: Int] = found.reduce(into: [:]) { $0[$1.shop, default: 0] += Int($1.discount ?? 0) }
-      #expect(try query.sum(\.discount, by: \.shop) == sums, "\(number)")
-      #expect(try node.read { try $0.sum(\.discount, by: \.shop, of: query.query) } == sums, "\(number)")
-      #expect(try node.read { try $0.exists(query.query) } == !found.isEmpty, "\(number)")
-      #expect(try query.count(by: \.shop) == Dictionary(grouping: found, by: \.shop).mapValues(\.count), "\(number)")
+      #expect(try await query.sum(\.discount, by: \.shop) == sums, "\(number)")
+      #expect(try node.standalone().read { try $0.sum(\.discount, by: \.shop, of: query.query) } == sums, "\(number)")
+      #expect(try node.standalone().read { try $0.exists(query.query) } == !found.isEmpty, "\(number)")
+      #expect(
+        try await query.count(by: \.shop) == Dictionary(grouping: found, by: \.shop).mapValues(\.count), "\(number)")
     }
   }
 
   @Test func `a sum throws if it is out of range, or may lack a record`() async throws {
     let node = try runningNode()
     defer { node.stop() }
-    let sales = node.collection(Sale.self)
+    let sales = node.keyspace.records(Sale.self)
     for id in 1...2 {
       try await sales.insert(Sale(id: id, shop: 0, count: .max, discount: nil, price: 1, tags: [], weight: 0))
     }
     #expect(
-      await failure { _ = try sales.sum(\.count) } == "notConvertible: the sum of 'count' in 'sale' is out of range")
-    #expect(await failure { _ = try sales.sum(\.count, by: \.shop) }.hasSuffix("is out of range"))
+      await failure { _ = try await sales.sum(\.count) }
+        == "notConvertible: the sum of 'count' in 'sale' is out of range")
+    #expect(await failure { _ = try await sales.sum(\.count, by: \.shop) }.hasSuffix("is out of range"))
 
-    try node.set("sale:3", "{}")
-    #expect(await failure { _ = try sales.average(\.price) }.contains("'sale:3'"))
-    #expect(try sales.skippingUnreadable().sum(\.price) == 2)
+    try node.standalone().set("sale:3", "{}")
+    #expect(await failure { _ = try await sales.average(\.price) }.contains("'sale:3'"))
+    #expect(try await sales.skippingUnreadable().sum(\.price) == 2)
   }
 }

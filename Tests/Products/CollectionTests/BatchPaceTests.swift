@@ -11,7 +11,7 @@ private struct Tile: Record {
 @Suite(.timeLimit(.minutes(5))) struct BatchPaceTests {
   /// The pauses of an import and of an update, each of three batches. The first batch cannot know of other writers.
   private func pauses(on node: Node, _ clock: VirtualClock, meanwhile: () async throws -> Void) async throws -> [Bool] {
-    let tiles: RecordCollection<Tile> = node.collection(Tile.self)
+    let tiles: TernRecords<Tile> = node.keyspace.records(Tile.self)
     try await tiles.deleteInBatches()
     var reportedAt: Duration?
     var paused: [Bool] = []
@@ -40,19 +40,19 @@ private struct Tile: Record {
     let node: Node = try clock.startNode()
     defer { node.stop() }
     #expect(try await pauses(on: node, clock) {} == [false, false])
-    #expect(try await pauses(on: node, clock) { try node.set("other", 1) } == [true, true])
+    #expect(try await pauses(on: node, clock) { try node.standalone().set("other", 1) } == [true, true])
   }
 
   @Test func `a leader and a follower tell their own receipts and ids from other writes`() async throws {
     let trio = try await VirtualTrio()
-    for node in trio.all { _ = node.collection(Tile.self) }
+    for node in trio.all { _ = node.keyspace.records(Tile.self) }
     let number: Int = try await trio.leader()
     let leader: Node = trio.all[number]
     for node in [leader, trio.all[(number + 1) % 3]] {
       #expect(try await pauses(on: node, trio.clock) {} == [false, false])
       let beside: [Bool] = try await pauses(on: node, trio.clock) {
-        try leader.set("other", 1)
-        try await node.read(.leader) { _ in }
+        try leader.localData.set("other", 1)
+        try await node.keyspace.read { _ in }
       }
       #expect(beside == [true, true])
     }
@@ -61,13 +61,14 @@ private struct Tile: Record {
 
   @Test func `old records are rewritten in few transactions`() async throws {
     let trio = try await VirtualTrio()
-    for node in trio.all { _ = node.collection(Tile.self) }
+    for node in trio.all { _ = node.keyspace.records(Tile.self) }
     let number: Int = try await trio.leader()
     let leader: Node = trio.all[number]
-    try await leader.transaction { db in for id in 1...300 { try db.set("tile:\(id)", #"{"turns": 0, "id": \#(id)}"#) }
+    try await leader.keyspace.transaction { db in
+      for id in 1...300 { try db.set("tile:\(id)", #"{"turns": 0, "id": \#(id)}"#) }
     }
     let before: Double = try #require(try leader.figures["tern.commits.count"])
-    let tiles: RecordCollection<Tile> = trio.all[(number + 1) % 3].collection(Tile.self)
+    let tiles: TernRecords<Tile> = trio.all[(number + 1) % 3].keyspace.records(Tile.self)
     for count in [300, 0] { #expect(try await tiles.rewriteOldRecords() == count) }
     #expect(try leader.figures["tern.commits.count", default: .infinity] - before < 30)
     await trio.stopAll()

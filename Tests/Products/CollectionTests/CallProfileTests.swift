@@ -45,10 +45,10 @@ private final class Profiled {
 @Suite(.timeLimit(.minutes(3))) struct CallProfileTests {
   @Test func `a place whose closure often runs again is advised to be a procedure`() async throws {
     let profiled = try Profiled()
-    let (node, tickets) = (profiled.node, profiled.node.collection(Ticket.self))
+    let (node, tickets) = (profiled.node, profiled.node.keyspace.records(Ticket.self))
     for round in 1...50 {
       try await tickets.upsert(Ticket(id: 1, cost: 1))
-      try await tickets.update(1) { if $0.cost == 1 { try node.write { try $0.upsert(Ticket(id: 1)) } } }
+      try await tickets.update(1) { if $0.cost == 1 { try node.standalone().write { try $0.upsert(Ticket(id: 1)) } } }
       #expect(try profiled.above("advice").contains("procedure") == (round == 50))
     }
     let count = node.keyspace.procedure("count") { db in db.count }
@@ -58,41 +58,41 @@ private final class Profiled {
 
   @Test func `each kind of call is counted at its place, without its values`() async throws {
     let profiled = try Profiled()
-    let (node, tickets) = (profiled.node, profiled.node.collection(Ticket.self))
+    let (node, tickets) = (profiled.node, profiled.node.keyspace.records(Ticket.self))
     try node.fill(tickets: 20)
-    for id in 18...22 { _ = try tickets.get(id) }
+    for id in 18...22 { _ = try await tickets.get(id) }
     #expect(try profiled.above() == "get ticket 5 3 3 0")
-    for _ in 1...1500 { _ = try await tickets.get(1, .leader) }
+    for _ in 1...1500 { _ = try await tickets.get(1) }
     #expect(try profiled.above() == "get ticket 1500 1500 1500 0")
-    _ = try await tickets.where(\.owner == "bob").page(5, .leader)
+    _ = try await tickets.where(\.owner == "bob").page(5)
     #expect(
       try profiled.above("calls returned plan index")
         == "1 2 ticket on owner ordered by opened: searches (owner, opened), 2 entries -")
-    _ = try await tickets.where(\.cost > 18).all(.leader)
+    _ = try await tickets.where(\.cost > 18).all()
     #expect(try profiled.above() == "query ticket 1 20 2 1")
-    _ = try tickets.where(\.cost > 18).count()
+    _ = try await tickets.where(\.cost > 18).count()
     #expect(try profiled.above() == "count ticket 1 20 0 1")
-    _ = try await tickets.distinct(\.tags, .leader)
+    _ = try await tickets.distinct(\.tags)
     #expect(try profiled.above() == "aggregate ticket 1 0 0 0")
-    _ = try await node.read(.leader) { try ($0.get(Ticket.self, id: 1), $0.all(Ticket.where(\.cost > 18))) }
+    _ = try await node.keyspace.read { try ($0.get(Ticket.self, id: 1), $0.all(Ticket.where(\.cost > 18))) }
     #expect(try profiled.above() == "read 1 21 3 1")
-    try await node.transaction { try $0.count(of: Ticket.where(\.cost > 18)) }
+    try await node.keyspace.transaction { try $0.count(of: Ticket.where(\.cost > 18)) }
     #expect(try profiled.above() == "transaction 1 20 0 1")
-    try node.write { try $0.get(Ticket.self, id: 1) }
+    try node.standalone().write { try $0.get(Ticket.self, id: 1) }
     #expect(try profiled.above() == "write 1 1 1 0")
-    for try await _ in tickets.where(\.cost > 18).stream(.leader) {}
+    for try await _ in tickets.where(\.cost > 18).stream() {}
     #expect(try profiled.above("call calls returned scans") == "stream ticket 1 2 1")
     for try await _ in tickets.where(\.cost > 18).observe() { break }
     #expect(try profiled.above() == "observe ticket 1 20 2 1")
-    for try await _ in node.observe({ try $0.get(Ticket.self, id: 1) }) { break }
+    for try await _ in node.keyspace.observe({ try $0.get(Ticket.self, id: 1) }) { break }
     #expect(try profiled.above() == "observe 1 1 1 0")
     try await tickets.insert { Ticket(id: $0, owner: "bob") }
     #expect(try profiled.above() == "insert ticket 1 0 0 0")
-    try await tickets.update(1) { if $0.cost == 1 { try node.write { try $0.upsert(Ticket(id: 1)) } } }
+    try await tickets.update(1) { if $0.cost == 1 { try node.standalone().write { try $0.upsert(Ticket(id: 1)) } } }
     #expect(try profiled.places().first { $0["call"]?.text == "update ticket" }?["reruns"] == .integer(1))
-    try await node.leader.run(.command("GET", "bob"))
+    try await node.keyspace.run(.command("GET", "bob"))
     #expect(try profiled.above("call calls") == "command GET 1")
-    _ = try? await node.leader.run(.command("bob"))
+    _ = try? await node.keyspace.run(.command("bob"))
 
     let places = try profiled.places()
     #expect(!places.flatMap { $0.elements ?? [] }.contains { $0.text?.lowercased().contains("bob") == true })
@@ -104,38 +104,34 @@ private final class Profiled {
 
   @Test func `the suggested index ends the waste`() async throws {
     let profiled = try Profiled()
-    let (bare, repaired) = (profiled.node.collection(Bare.self), profiled.node.collection(Repaired.self))
+    let (bare, repaired) = (profiled.node.keyspace.records(Bare.self), profiled.node.keyspace.records(Repaired.self))
     for id in 1...20 {
       _ = try await (bare.insert(Bare(id: id, cost: id)), repaired.insert(Repaired(id: id, cost: id)))
     }
-    _ = try bare.where(\.owner == "ada").order(by: \.day, .descending).page(2)
+    _ = try await bare.where(\.owner == "ada").order(by: \.day, .descending).page(2)
     #expect(try profiled.above("type index") == #"Bare index(\.owner, \.day)"#)
-    _ = try repaired.where(\.owner == "ada").order(by: \.day, .descending).page(2)
+    _ = try await repaired.where(\.owner == "ada").order(by: \.day, .descending).page(2)
     #expect(try profiled.above("decoded scans index") == "2 0 -")
-    _ = try bare.sum(\.cost)
+    _ = try await bare.sum(\.cost)
     #expect(try profiled.above("decoded index") == #"20 index(\.cost)"#)
-    _ = try repaired.sum(\.cost)
+    _ = try await repaired.sum(\.cost)
     #expect(try profiled.above("decoded index") == "0 -")
-    _ = try bare.where(\.cost > 5 && \.owner == "ada").all()
+    _ = try await bare.where(\.cost > 5 && \.owner == "ada").all()
     #expect(try profiled.above("index") == #"index(\.owner, \.cost)"#)
-    _ = try bare.where(\.cost > 5).order(by: \.day).page(2)
+    _ = try await bare.where(\.cost > 5).order(by: \.day).page(2)
     #expect(try profiled.above("index") == #"index(\.cost), index(\.day)"#)
     guard KeyPathLayout.isKnown else { return }
-    _ = try bare.where(\.cost == 5 || \.owner.folded == "eve").all()
+    _ = try await bare.where(\.cost == 5 || \.owner.folded == "eve").all()
     #expect(try profiled.above("index") == #"index(\.cost), index(\.owner.folded)"#)
   }
 
-  @Test func `methods that have got a place can still be referred to`() async throws {
+  @Test func `a field of bytes can be listed, and can form groups`() async throws {
     let node = try runningNode()
     defer { node.stop() }
-    let bare = node.collection(Bare.self)
-    let (upsert, update, observe) = (bare.upsert, bare.update, bare.observe)
-    let get: (Int, ReadConsistency) async throws -> Bare? = bare.get
-    try await upsert(Bare(id: 1), nil)
-    _ = try await (update(1) { $0.cost = 2 }, observe(nil))
-    #expect(try await get(1, .leader)?.cost == 2)
+    let bare = node.keyspace.records(Bare.self)
+    try await bare.upsert(Bare(id: 1, cost: 2))
     let (codes, counts, sums) = try await (
-      bare.distinct(\.code, .leader), bare.count(by: \.code, .leader), bare.sum(\.cost, by: \.code, .leader)
+      bare.distinct(\.code), bare.count(by: \.code), bare.sum(\.cost, by: \.code)
     )
     #expect(codes == ["ab"] && counts == ["ab": 1] && sums == ["ab": 2])
   }
@@ -143,7 +139,7 @@ private final class Profiled {
   @Test func `places beyond the limit share one row`() throws {
     let profiled = try Profiled()
     DispatchQueue.concurrentPerform(iterations: 2) { [node = profiled.node] _ in
-      for line in 1...UInt(1030) { try? node.read(line: line) { _ in } }
+      for line in 1...UInt(1030) { try? node.standalone().read(line: line) { _ in } }
     }
     let places = try profiled.places()
     #expect(places.count == 1025)
@@ -154,7 +150,7 @@ private final class Profiled {
   @Test func `a slow closure reaches the slow log`() async throws {
     let profiled = try Profiled()
     _ = try profiled.client.command("CONFIG", "SET", "slowlog-log-slower-than", "1000")
-    try await profiled.node.transaction(line: 7) { _ in
+    try await profiled.node.keyspace.transaction(line: 7) { _ in
       let end = ContinuousClock.now + .milliseconds(2)
       while .now < end {}
     }
@@ -185,7 +181,7 @@ private final class Profiled {
     for word in ["0", "-1", "x"] { #expect(try client.command("RECORDS", "CALLS", "LIMIT", word).isError) }
     #expect(try client.command("RECORDS", "RESETCALLS", "ALL").isError)
     #expect(try client.command("RECORDS", "CALLS", "CLUSTER")["missing"] == .array([]))
-    #expect(throws: TernError.self) { try profiled.node.command("RECORDS", "CALLS", "CLUSTER") }
+    #expect(throws: TernError.self) { try profiled.node.standalone().command("RECORDS", "CALLS", "CLUSTER") }
     _ = try (client.command("MULTI"), client.command("RECORDS", "CALLS", "CLUSTER"))
     #expect(try client.command("EXEC").elements?.first?.isError == true)
     _ = try (

@@ -26,9 +26,9 @@ extension Writer {
 
   init() async throws {
     for name in cluster.nodeNames { try cluster.setLag(.milliseconds(5), of: name) }
-    _ = (Services(cluster), cluster.collection(Slip.self))
+    _ = (Services(cluster.keyspace), cluster.keyspace.records(Slip.self))
     cluster.register(Regret.self)
-    try await cluster.collection(Tally.self).insert(Tally(id: 1))
+    try await cluster.keyspace.records(Tally.self).insert(Tally(id: 1))
     cluster.advance(by: .milliseconds(100))
   }
 
@@ -43,7 +43,7 @@ extension Writer {
         var runs = 0
         defer { #expect(runs <= runsMax) }
         do {
-          return try await instances[number % instances.count].transaction { db in
+          return try await instances[number % instances.count].keyspace.transaction { db in
             runs += 1
             return try body(db, number)
           }
@@ -73,13 +73,13 @@ extension Writer {
   }
 
   @Test func `closures and updates build on each other, and keep the lifetime`() async throws {
-    let tallies = follower.collection(Tally.self)
+    let tallies = follower.keyspace.records(Tally.self)
     #expect(try await tallies.expire(1, in: .seconds(900)))
     let updates = (0..<5).map { _ in Task { for _ in 0..<3 { try await tallies.update(1) { $0.count += 1 } } } }
     let key = try RecordSchema<Tally>.shared.key(1).name
     #expect(try await Set(race { db, _ in db.lifetime(of: key) == .unlimited ? 0 : try db.tally() }).count == 40)
     for task in updates { try await task.value }
-    #expect(try await tallies.get(1, .leader)?.count == 55)
+    #expect(try await tallies.get(1)?.count == 55)
   }
 
   @Test func `an error undoes only its own closure`() async throws {
@@ -96,14 +96,17 @@ extension Writer {
       _ = try (db.insert(Slip.self) { Slip(id: $0) }, db.enqueue(Letter()))
       return try db.append("text", String(repeating: "x", count: 500)) / 500
     }
-    #expect(try lengths == Array(1...40) && leader.collection(Slip.self).count() == 40)
-    #expect(try await Services(cluster).jobs(Letter.self).counts().waiting == 40)
+    #expect(lengths == Array(1...40))
+    #expect(try await leader.keyspace.records(Slip.self).with(consistency: .local).count() == 40)
+    #expect(try await Services(cluster.keyspace).jobs(Letter.self).counts().waiting == 40)
   }
 
   @Test(.long, arguments: ["insert", "move", "delete", "id"], [false, true])
   func `a query sees the records of those predecessors that commit`(change: String, refuses: Bool) async throws {
     let isEmptied = ["move", "delete"].contains(change)
-    if isEmptied { try await follower.transaction { db in for id in 0..<40 { try db.insert(Slip(id: id, seat: 1)) } } }
+    if isEmptied {
+      try await follower.keyspace.transaction { db in for id in 0..<40 { try db.insert(Slip(id: id, seat: 1)) } }
+    }
     cluster.administer(cluster.nodeNames, "ACL SETUSER default -sadd")
     let counts = try await race(isChained: !refuses, runsMax: refuses ? 8 : 5) { db, number in
       let count = try db.count(of: change == "id" ? Slip.where(.all) : Slip.where(\.seat == 1))
@@ -160,7 +163,7 @@ extension Writer {
       if number % 10 == 5 { _ = try? db.command("TEST.REGRET") }
       return try db.tally()
     }
-    #expect(try counts == Array(1...40) && leader.read { !$0.exists("regrets") })
+    #expect(try counts == Array(1...40) && leader.readLocally { !$0.exists("regrets") })
   }
 
   @Test func `a watched key of an optimistic transaction is never taken from a chain`() throws {
@@ -177,9 +180,11 @@ extension Writer {
     var (runs, lastIDs) = ([Int](), [Int]())
     for count in [100, 100, 90, 1] {
       // The follower has not seen this id when it begins.
-      _ = try await leader.leader(durability: .async).transaction { db in try db.insert(Slip.self) { Slip(id: $0) } }
+      _ = try await leader.keyspace.with(durability: .async).transaction { db in
+        try db.insert(Slip.self) { Slip(id: $0) }
+      }
       var (run, last) = (0, 0)
-      try await follower.transaction { db in
+      try await follower.keyspace.transaction { db in
         run += 1
         for _ in 0..<count { last = try db.insert(Slip.self) { Slip(id: $0) }.id }
       }

@@ -51,23 +51,23 @@ extension TestClient {
     #expect(try client.commit(entry("INCR a"), entry("INCR a"), number: 1) == [":1", ":2"])
     #expect(try client.commit(number: 1) == [":1", ":2"] && client.commit(number: 2) == [])
     for late in 1...2 { #expect(try client.commit(entry("INCR a"), number: late) == []) }
-    #expect(try node.get("a") == 2)
+    #expect(try node.standalone().get("a") == 2)
   }
 
   @Test func `long results in receipts evict no keys`() throws {
     let node = try runningNode(Node.Configuration(port: 0, text: "maxmemory 8mb\nmaxmemory-policy allkeys-lru"))
     defer { node.stop() }
-    try node.set("long", String(repeating: "x", count: 500_000))
+    try node.standalone().set("long", String(repeating: "x", count: 500_000))
     let client = try TestClient(port: try #require(node.port))
     for number in 1...30 {
       let receipt = Receipt(key: Bytes("__tern:commit:\(number)"), number: 1, milliseconds: 600_000)
       _ = try client.commit(CommitBatch(sender: 1, receipt: receipt, entries: [entry("INCR n", "GET long")]).packed)
     }
-    #expect(try node.get("n") == 30 && node.exists("long"))
+    #expect(try node.standalone().get("n") == 30 && node.standalone().exists("long"))
     _ = try client.command("FLUSHALL")
     _ = try client.command("INFO", "memory")
-    for number in 1...30 { try node.set("k\(number)", String(repeating: "x", count: 500_000)) }
-    #expect(try node.read { $0.count } < 20, "the limit holds again when the receipts are gone")
+    for number in 1...30 { try node.standalone().set("k\(number)", String(repeating: "x", count: 500_000)) }
+    #expect(try node.standalone().read { $0.count } < 20, "the limit holds again when the receipts are gone")
   }
 
   @Test func `a field of a hash that expires between the times of rehearsal and leader is a conflict`() throws {
@@ -78,10 +78,10 @@ extension TestClient {
     func verdict(rehearsedAt time: Int64) throws -> String? {
       let read = CommitEntry(.effects([]))
       read.footprint.keys = [("holds", .unchanged)]
-      read.footprint.rehearsal = (try node.token.position, time)
+      read.footprint.rehearsal = (node.host.withCore { $0.notePosition() }, time)
       return try client.commit(read).first
     }
-    let now = try node.read { $0.unixMilliseconds }
+    let now = try node.standalone().read { $0.unixMilliseconds }
     #expect(try verdict(rehearsedAt: now) == "")
     #expect(try verdict(rehearsedAt: now + 7_200_000)?.hasPrefix("conflict") == true)
   }
@@ -89,7 +89,7 @@ extension TestClient {
   @Test func `an update does not overtake the one that it builds on, even if its old value matches by chance`() throws {
     let node = try runningNode(Node.Configuration(port: 0))
     defer { node.stop() }
-    try node.set("n", 6)
+    try node.standalone().set("n", 6)
     let chain = [5, 6].map { KeyChange(key: "n", action: .set(Bytes($0 + 1)), condition: .equal(Bytes($0))).entry }
     #expect(
       try TestClient(port: #require(node.port)).commit(chain[0], chain[1]).count { $0.hasPrefix("conflict") } == 2)
@@ -99,12 +99,12 @@ extension TestClient {
     let node = try runningNode(Node.Configuration(port: 0, text: "busy-reply-threshold 10"))
     defer { node.stop() }
     let client = try TestClient(port: try #require(node.port))
-    try await node.leader.increment("n")
+    try await node.keyspace.increment("n")
     // On a busy machine, the time can be over before the script begins.
     var text = "unavailable"
     while text.hasPrefix("unavailable") {
       text = await failure {
-        try await node.leader(within: .milliseconds(200)).run(.command("EVAL", "while true do end", 0))
+        try await node.keyspace.with(timeLimit: .milliseconds(200)).run(.command("EVAL", "while true do end", 0))
       }
     }
     #expect(try text.hasPrefix("outcomeUnknown") && client.command("SCRIPT", "KILL").text == "OK")
@@ -114,7 +114,7 @@ extension TestClient {
     let text = "rename-command FLUSHDB \"\"\nrename-command DEL ERASE\nuser lists on >p ~* +@all -@string"
     let node = try runningNode(Node.Configuration(port: 0, text: text))
     defer { node.stop() }
-    try node.set("kept", 1)
+    try node.standalone().set("kept", 1)
     let client = try TestClient(port: try #require(node.port))
     #expect(try client.commit(entry("FLUSHDB"), entry("DEL kept")).count { $0.contains("unknown command") } == 2)
     #expect(try client.commit(entry("TERN.COMMIT BATCH x")).first?.contains("cannot be nested") == true)
@@ -125,7 +125,7 @@ extension TestClient {
       entry("RPUSH list a", "INCR kept"), entry("EVAL redis.call('incr','kept') 0"), raise,
       CommitEntry(.ids([IDRequest(counter: "kept", count: 9)])))
     #expect(verdicts.count { $0.contains("no permissions") } == 4, "\(verdicts)")
-    #expect(try node.get("kept") == 1 && node.read { $0.count } == 1)
+    #expect(try node.standalone().get("kept") == 1 && node.standalone().read { $0.count } == 1)
   }
 
   @Test func `a client cannot use the commit to exceed its rights, and a malformed one changes nothing`() throws {
@@ -154,18 +154,18 @@ extension TestClient {
   @Test func `an application's user cannot store an unreadable record as if it were an instance`() throws {
     let node = try runningNode(Node.Configuration(port: 0, text: "user app on >p ~* +@all -@admin -@dangerous"))
     defer { node.stop() }
-    _ = node.collection(Slip.self)
+    _ = node.keyspace.records(Slip.self)
     let client = try TestClient(port: try #require(node.port))
     _ = try client.command("AUTH", "app", "p")
     #expect(try client.commit(entry("SET slip:1 {")).first?.hasPrefix("NOPERM") == true)
     #expect(try client.command("TERN.PUT", "slip", "slip:1", "{", "any", "", "0", "").text?.hasPrefix("NOPERM") == true)
-    #expect(try !node.exists("slip:1"))
+    #expect(try !node.standalone().exists("slip:1"))
   }
 
   @Test(arguments: testSeeds(1...1)) func `a damaged batch gets an error or verdicts`(seed: UInt64) async throws {
     let node = try runningNode(Node.Configuration(port: 0))
     defer { node.stop() }
-    try await node.collection(Slip.self).insert(Slip(id: 1), expiresIn: .seconds(600))
+    try await node.keyspace.records(Slip.self).insert(Slip(id: 1), expiresIn: .seconds(600))
     let rich = CommitEntry(.effects(entry("SET a 1", "HSET b c d").commands))
     rich.footprint.keys = [
       ("x", .absent), ("slip:1", .unchanged), ("y", .field("f", value: nil)),
@@ -175,7 +175,7 @@ extension TestClient {
       .init(
         prefix: "slip:", schema: RecordSchema<Slip>.shared.fingerprints.whole, ranges: [(0, .all, 1)], nextExpiry: .max)
     ]
-    rich.footprint.rehearsal = (try node.token.position, .min)
+    rich.footprint.rehearsal = (node.host.withCore { $0.notePosition() }, .min)
     rich.ids = [
       IDUse(counter: "n", last: .max, source: .guess), IDUse(counter: "o", first: 1, last: 7, source: .lease(step: 3)),
     ]
@@ -192,7 +192,7 @@ extension TestClient {
       for _ in 0...random.next() % 2 {
         damaged[.random(in: packed.indices, using: &random)] = .random(in: 0...255, using: &random)
       }
-      _ = try node.delete("n")
+      _ = try node.standalone().delete("n")
       if try client.commit(damaged).first?.hasPrefix("ERR the batch of TERN.COMMIT is malformed at byte") == true {
         malformed += 1
       }
@@ -207,7 +207,7 @@ extension TestClient {
     defer { node.stop() }
     let (taken, release) = (AsyncStream<Void>.makeStream(), EndSignal())
     Thread.detachNewThread {
-      try? node.write { _ in
+      try? node.standalone().write { _ in
         taken.continuation.finish()
         release.wait()
       }
@@ -215,34 +215,36 @@ extension TestClient {
     for await _ in taken.stream {}
     // Enough to occupy every thread of the pool.
     let count = 2 * ProcessInfo.processInfo.activeProcessorCount
-    let patient = node.leader(within: .seconds(600))
+    let patient = node.keyspace.with(timeLimit: .seconds(600))
     let calls: [@Sendable () async throws -> Void] = [
       { try await patient.transaction { _ = try $0.increment("n") } }, { try await patient.increment("n") },
       { try await patient.update(Key<Int>("n")) { $0 = ($0 ?? 0) + 1 } }, { _ = try await patient.exists("n") },
-      { try await node.read(.local) { _ in } },
+      { try await node.keyspace.with(consistency: .local).read { _ in } },
     ]
     let tasks = calls.flatMap { call in (0..<count).map { _ in Task { try await call() } } }
     let cancelled = calls.map { call in Task { try await call() } }
-    #expect(await failure { try await node.leader(within: .milliseconds(50)).increment("n") }.hasPrefix("unavailable"))
+    #expect(
+      await failure { try await node.keyspace.with(timeLimit: .milliseconds(50)).increment("n") }.hasPrefix(
+        "unavailable"))
     for task in cancelled {
       task.cancel()
       await #expect(throws: CancellationError.self) { try await task.value }
     }
     release.set()
     for task in tasks { try await task.value }
-    #expect(try node.get("n") == 3 * count)
+    #expect(try node.standalone().get("n") == 3 * count)
   }
 
   @Test func `a worker empties the queue that has filled the memory, and synchronous calls can delete`() async throws {
     let node = try runningNode(Node.Configuration(text: "maxmemory 4mb"))
     defer { node.stop() }
-    for key in ["a", "b"] { try node.set(key, 1) }
-    let letters = Services(node).jobs(Letter.self)
+    for key in ["a", "b"] { try node.standalone().set(key, 1) }
+    let letters = Services(node.keyspace).jobs(Letter.self)
     // A larger job would be undone when it crosses the limit, and leave room for small writes.
     let letter = Letter(text: String(repeating: "x", count: 50_000))
     #expect(await failure { while true { try await letters.enqueue(letter) } }.contains("OOM"))
-    #expect(try node.delete("a") && node.write { $0.delete("b") })
-    #expect(await failure { try node.write { try $0.set("c", 1) } }.contains("OOM"))
+    #expect(try node.standalone().delete("a") && node.standalone().write { $0.delete("b") })
+    #expect(await failure { try node.standalone().write { try $0.set("c", 1) } }.contains("OOM"))
     let worker = Task { try await letters.worker { _, _ in }.run() }
     while try await letters.counts() != JobCounts() { await Task.yield() }
     worker.cancel()
@@ -255,7 +257,7 @@ extension TestClient {
     let log = LogLines()
     let node = try runningNode(configuration, log: log)
     defer { node.stop() }
-    try await node.collection(Tally.self).where(.all).update { $0.count += 1 }
+    try await node.keyspace.records(Tally.self).where(.all).update { $0.count += 1 }
     #expect(log.containing("CommitCommandTests.swift").count == 1)
   }
 }

@@ -27,19 +27,19 @@ private struct Stamp: CustomCommand {
 
   init() async throws {
     for name in cluster.nodeNames { try cluster.setLag(.milliseconds(5), of: name) }
-    _ = (Services(cluster), cluster.collection(Slip.self))
+    _ = (Services(cluster.keyspace), cluster.keyspace.records(Slip.self))
     cluster.register(Bump.self, Stamp.self)
-    try await cluster.collection(Tally.self).insert(Tally(id: 1))
+    try await cluster.keyspace.records(Tally.self).insert(Tally(id: 1))
     cluster.advance(by: .milliseconds(100))
   }
 
   /// The runs of each of four transactions on a follower, while other tasks repeat `load`.
   func runs(
-    beside load: @escaping @MainActor (SimulatedLeader) async throws -> Void, _ body: (borrowing Writer) throws -> Void
+    beside load: @escaping @MainActor (TernKeyspace) async throws -> Void, _ body: (borrowing Writer) throws -> Void
   )
     async throws -> [Int]
   {
-    let eager = leader.leader(durability: .async)
+    let eager = leader.keyspace.with(durability: .async)
     let busy = Task {
       while !Task.isCancelled {
         try await load(eager)
@@ -51,7 +51,7 @@ private struct Stamp: CustomCommand {
     var counts: [Int] = []
     for _ in 0..<4 {
       var count = 0
-      try await follower.transaction { db in
+      try await follower.keyspace.transaction { db in
         count += 1
         try body(db)
       }
@@ -73,12 +73,15 @@ private struct Stamp: CustomCommand {
     let trio = try await Trio()
     let date = Date(timeIntervalSinceReferenceDate: 800_000_000.0.nextUp)
     let calls: [@MainActor (SimulatedInstance) async throws -> Bool] = [
-      { try await $0.collection(Slip.self).upsert(Slip(id: 1), expiresIn: .seconds(900)) == () },
-      { try await $0.collection(Slip.self).expire(1, in: nil) },
-      { try await $0.collection(Slip.self).delete(1) },
-      { try await $0.leader().increment("n") == 1 },
-      { try $0.leader().run(Stamp(date: date)) == date && $0.read { try $0.get("stamps") } == 1 },
-      { try await $0.transaction(once: "a") { _ in date } == $0.transaction(once: "a") { _ in Date.distantPast } },
+      { try await $0.keyspace.records(Slip.self).upsert(Slip(id: 1), expiresIn: .seconds(900)) == () },
+      { try await $0.keyspace.records(Slip.self).expire(1, in: nil) },
+      { try await $0.keyspace.records(Slip.self).delete(1) },
+      { try await $0.keyspace.increment("n") == 1 },
+      { try await $0.keyspace.run(Stamp(date: date)) == date && $0.readLocally { try $0.get("stamps") } == 1 },
+      {
+        try await $0.keyspace.transaction(once: "a") { _ in date }
+          == $0.keyspace.transaction(once: "a") { _ in Date.distantPast }
+      },
     ]
     for (number, call) in calls.enumerated() {
       trio.cluster.crashBeforeNextAcknowledgement()
@@ -95,27 +98,28 @@ private struct Stamp: CustomCommand {
     }
     #expect(try await trio.runs(beside: { try await $0.transaction(add) }, add) == [2, 2, 2, 2])
     #expect(
-      try await Services(trio.cluster).jobs(Letter.self).counts().waiting == trio.cluster.collection(Slip.self).count())
+      try await Services(trio.cluster.keyspace).jobs(Letter.self).counts().waiting
+        == trio.cluster.keyspace.records(Slip.self).with(consistency: .local).count())
   }
 
   @Test func `a job is found although a worker has emptied its queue since the rehearsal`() async throws {
     let trio = try await Trio()
     let keys = ["waiting:0", "priorities"].map { "{tern:jobs}:\($0):\(Letter.queue)" }
-    try await trio.follower.transaction { try $0.enqueue(Letter()) }
+    try await trio.follower.keyspace.transaction { try $0.enqueue(Letter()) }
     try trio.cluster.setLag(.milliseconds(100), of: trio.follower.name)
-    #expect(try trio.leader.del(keys: keys) == 2)
-    try await trio.follower.transaction { try $0.enqueue(Letter()) }
-    #expect(try await Services(trio.cluster).jobs(Letter.self).counts().waiting == 1)
+    #expect(try trio.leader.writeUncommitted { try $0.del(keys: keys) } == 2)
+    try await trio.follower.keyspace.transaction { try $0.enqueue(Letter()) }
+    #expect(try await Services(trio.cluster.keyspace).jobs(Letter.self).counts().waiting == 1)
   }
 
   @Test func `an id of the program's own is not given again`() async throws {
     let trio = try await Trio()
     for (base, instance) in [(100, trio.leader), (200, trio.follower)] {
-      let slips = instance.collection(Slip.self)
+      let slips = instance.keyspace.records(Slip.self)
       try await slips.insert(Slip(id: base))
       try await slips.delete(base)
       #expect(try await slips.insert { Slip(id: $0) }.id == base + 1)
-      try await instance.transaction { db in
+      try await instance.keyspace.transaction { db in
         for id in [base + 50, .max] { try db.upsert(Slip(id: id)) }
         try db.delete(Slip.self, id: base + 50)
       }
@@ -125,13 +129,13 @@ private struct Stamp: CustomCommand {
 
   @Test func `megabytes of unrelated writes cause no second run`() async throws {
     let trio = try await Trio()
-    try await trio.follower.transaction { try $0.hset("hash", field: "n", value: 0) }
+    try await trio.follower.keyspace.transaction { try $0.hset("hash", field: "n", value: 0) }
     try trio.cluster.setLag(.milliseconds(150), of: trio.leader.name)
     var left = 0
     let runs = try await trio.runs(
       beside: {
         left -= 1
-        if left > 0 { try $0.run(.set("picture", to: Bytes(Array(repeating: 0, count: 700_000)))) }
+        if left > 0 { try await $0.transaction { try $0.set("picture", Bytes(Array(repeating: 0, count: 700_000))) } }
       },
       { db in
         left = 5
@@ -143,9 +147,8 @@ private struct Stamp: CustomCommand {
   @Test func `a transaction commits within five runs beside writers whose keys are not known in advance`() async throws
   {
     let trio = try await Trio()
-    func bump(_ leader: SimulatedLeader) async throws {
-      _ = try await leader.commit(
-        CommandWrite(ForwardedBatch(Bump(), once: nil, trio.cluster.commands), options: leader.commitOptions))
+    func bump(_ store: TernKeyspace) async throws {
+      try await store.commit(ForwardedBatch(Bump(), once: nil, trio.cluster.commands))
     }
     let runs = try await trio.runs(beside: bump) { try $0.increment("count") }
     #expect((4...5).contains(runs.max() ?? 0), "\(runs)")
@@ -157,10 +160,7 @@ private struct Stamp: CustomCommand {
     try trio.cluster.setLag(.milliseconds(80), of: trio.follower.name)
     let doomed = Task {
       try await trio.runs(
-        beside: {
-          _ = try await $0.commit(
-            CommandWrite(ForwardedBatch(Bump(), once: nil, trio.cluster.commands), options: $0.commitOptions))
-        },
+        beside: { try await $0.commit(ForwardedBatch(Bump(), once: nil, trio.cluster.commands)) },
         { try $0.increment("count") })
     }
     while !engine.pause.isOn(.turn), !Task.isCancelled { await Task.yield() }
@@ -168,14 +168,14 @@ private struct Stamp: CustomCommand {
     doomed.cancel()
     await #expect(throws: (any Error).self) { try await doomed.value }
     #expect(engine.pause.isOn(.turn))
-    try await trio.leader.leader(within: .milliseconds(250)).set("other", 1)
+    try await trio.leader.keyspace.with(timeLimit: .milliseconds(250)).set("other", 1)
   }
 
   @Test(arguments: [3, 5]) func `without a quorum for an election timeout, no write is applied`(size: Int) async throws
   {
     let cluster = SimulatedCluster(seed: 1, instances: size)
     cluster.register(Bump.self)
-    try await cluster.collection(Tally.self).insert(Tally(id: 1))
+    try await cluster.keyspace.records(Tally.self).insert(Tally(id: 1))
     let all = cluster.instances.filter(\.isLeader) + cluster.instances.filter { !$0.isLeader }
     let engine = try #require(cluster.leadingNode?.core?.engine)
     for lost in all[(size / 2)...] { try cluster.crash(lost.name) }
@@ -183,12 +183,12 @@ private struct Stamp: CustomCommand {
     cluster.commandLimit = .milliseconds(300)
     let changes = engine.dirty
     let writes: [@MainActor (SimulatedInstance) async throws -> Void] = [
-      { try await $0.transaction { try $0.set("a", 1) } },
-      { try await $0.collection(Tally.self).update(1) { $0.count += 1 } },
-      { try await $0.collection(Tally.self).insert { Tally(id: $0) } },
-      { try await $0.leader().increment("n") },
-      { try await $0.leader(durability: .async).increment("n") },
-      { try $0.leader().run(Bump()) },
+      { try await $0.keyspace.transaction { try $0.set("a", 1) } },
+      { try await $0.keyspace.records(Tally.self).update(1) { $0.count += 1 } },
+      { try await $0.keyspace.records(Tally.self).insert { Tally(id: $0) } },
+      { try await $0.keyspace.increment("n") },
+      { try await $0.keyspace.with(durability: .async).increment("n") },
+      { try await $0.keyspace.run(Bump()) },
     ]
     for instance in all[..<(size / 2)] {
       for (number, write) in writes.enumerated() {
@@ -196,7 +196,7 @@ private struct Stamp: CustomCommand {
         #expect(text.hasPrefix("unavailable"), "write \(number) on \(instance.name): \(text)")
       }
     }
-    #expect(await failure { try all[0].set("a", value: "1") }.hasPrefix("unavailable"))
+    #expect(await failure { try all[0].writeUncommitted { try $0.set("a", "1") } }.hasPrefix("unavailable"))
     #expect(engine.dirty == changes)
   }
 
@@ -206,7 +206,7 @@ private struct Stamp: CustomCommand {
     let tasks = (0..<60).map { number in
       Task {
         var runs = 0
-        try await trio.cluster.instances[number % 3].collection(Tally.self).update(1) { tally in
+        try await trio.cluster.instances[number % 3].keyspace.records(Tally.self).update(1) { tally in
           runs += 1
           tally.count += 1
         }
@@ -215,8 +215,8 @@ private struct Stamp: CustomCommand {
     }
     for task in tasks { #expect(try await task.value <= 3) }
     // In virtual time, one commit after the other would take a second.
-    #expect(
-      try trio.cluster.elapsed - start < .milliseconds(300) && trio.cluster.collection(Tally.self).get(1)?.count == 60)
+    #expect(trio.cluster.elapsed - start < .milliseconds(300))
+    #expect(try await trio.cluster.keyspace.records(Tally.self).with(consistency: .local).get(1)?.count == 60)
   }
 
   @Test func `a receipt in the log settles a conflict, but a result waits for the commit`() async throws {
@@ -281,7 +281,7 @@ private struct Stamp: CustomCommand {
       Task {
         for _ in 0..<15 {
           var runs = 0
-          try await instance.collection(Tally.self).update(1) { tally in
+          try await instance.keyspace.records(Tally.self).update(1) { tally in
             runs += 1
             tally.count += 1
           }
@@ -290,7 +290,7 @@ private struct Stamp: CustomCommand {
       }
     }
     for task in tasks { try await task.value }
-    #expect(try await trio.leader.collection(Tally.self).get(1, .leader)?.count == 90)
+    #expect(try await trio.leader.keyspace.records(Tally.self).get(1)?.count == 90)
   }
 
   @Test func `in an outage, each call ends at its own deadline or when it is cancelled`() async throws {
@@ -298,7 +298,7 @@ private struct Stamp: CustomCommand {
     let left = trio.follower
     for name in trio.cluster.nodeNames where name != left.name { try trio.cluster.crash(name) }
     trio.cluster.advance(by: .seconds(3))
-    let (tallies, start) = (left.leader(within: .seconds(2)).collection(Tally.self), trio.cluster.elapsed)
+    let (tallies, start) = (left.keyspace.with(timeLimit: .seconds(2)).records(Tally.self), trio.cluster.elapsed)
     let tasks = (0..<8).map { _ in Task { try await tallies.update(1) { $0.count += 1 } } }
     for _ in 0..<3 { await Task.yield() }
     for cancelled in [tasks[7], tasks[0]] {
@@ -312,26 +312,26 @@ private struct Stamp: CustomCommand {
 
   @Test func `a full store only refuses what needs more memory`() async throws {
     let trio = try await Trio()
-    try await trio.leader.transaction { db in for id in 1...20 { try db.insert(Slip(id: id, seat: id)) } }
+    try await trio.leader.keyspace.transaction { db in for id in 1...20 { try db.insert(Slip(id: id, seat: id)) } }
     trio.cluster.setMemory(isFull: true)
     for (id, instance) in [(1, trio.leader), (11, trio.follower)] {
-      let slips = instance.collection(Slip.self)
+      let slips = instance.keyspace.records(Slip.self)
       #expect(await failure { try await slips.insert(Slip(id: 50)) }.contains("OOM"))
-      #expect(await failure { try await instance.transaction { try $0.set("a", 1) } }.contains("OOM"))
-      #expect(await failure { try instance.leader().run(Bump()) }.contains("OOM"))
-      #expect(try await instance.transaction { try $0.count(of: Slip.where(\.seat == id)) } == 1)
+      #expect(await failure { try await instance.keyspace.transaction { try $0.set("a", 1) } }.contains("OOM"))
+      #expect(await failure { try await instance.keyspace.run(Bump()) }.contains("OOM"))
+      #expect(try await instance.keyspace.transaction { try $0.count(of: Slip.where(\.seat == id)) } == 1)
       #expect(try await [slips.delete(id), slips.where(\.seat == id + 1).delete() == 1] == [true, true])
     }
-    #expect(try trio.leader.collection(Slip.self).count() == 16)
+    #expect(try await trio.leader.keyspace.records(Slip.self).with(consistency: .local).count() == 16)
   }
 
   @Test func `a long reply does not stay in its receipt`() async throws {
     let trio = try await Trio()
     for instance in [trio.leader, trio.follower] {
-      try await instance.leader().set("picture", Bytes(Array(repeating: 1, count: 50_000)))
-      #expect(try instance.leader().run(.getdel("picture"))?.count == 50_000)
+      try await instance.keyspace.set("picture", Bytes(Array(repeating: 1, count: 50_000)))
+      #expect(try await instance.keyspace.run(.getdel("picture"))?.count == 50_000)
       trio.cluster.advance(by: .milliseconds(100))
-      #expect(try trio.leader.keys(pattern: "*").allSatisfy { try trio.leader.strlen($0) < 100 })
+      #expect(try trio.leader.readLocally { db in try db.keys(pattern: "*").allSatisfy { try db.strlen($0) < 100 } })
     }
   }
 
@@ -339,13 +339,13 @@ private struct Stamp: CustomCommand {
     let trio = try await Trio()
     let follower = trio.follower
     trio.cluster.administer(trio.cluster.nodeNames, "ACL SETUSER default -tern.commit")
-    #expect(try await follower.leader().increment("n") == 1)
-    #expect(try await follower.collection(Tally.self).update(1) { $0.count += 1 }?.count == 1)
-    #expect(await failure { try await follower.transaction { try $0.set("n", 0) } }.contains("NOPERM"))
+    #expect(try await follower.keyspace.increment("n") == 1)
+    #expect(try await follower.keyspace.records(Tally.self).update(1) { $0.count += 1 }?.count == 1)
+    #expect(await failure { try await follower.keyspace.transaction { try $0.set("n", 0) } }.contains("NOPERM"))
     trio.cluster.administer(trio.cluster.nodeNames, "ACL SETUSER default +tern.commit")
     trio.cluster.advance(by: .seconds(3))
     #expect(trio.cluster.transcript.count { $0.contains("Transactions fail") } == 1)
     trio.cluster.crashBeforeNextAcknowledgement()
-    #expect(try await follower.leader().increment("n") == 2)
+    #expect(try await follower.keyspace.increment("n") == 2)
   }
 }

@@ -34,48 +34,49 @@ private struct DeleteAccounts: CustomCommand {
   @Test func `whatever may miss a record throws, and names it`() async throws {
     let node = try runningNode()
     defer { node.stop() }
-    node.register(DeleteAccounts.self)
-    let accounts = node.collection(Account.self)
+    node.keyspace.register(DeleteAccounts.self)
+    let accounts = node.keyspace.records(Account.self)
     try await accounts.insert(Account(id: "old", email: "y"))
     var updates = accounts.where(\.email == "y").observe().makeAsyncIterator()
     #expect(try await updates.next()?.count == 1)
-    try node.set("account:new", Self.newer)
+    try node.standalone().set("account:new", Self.newer)
     for text in [
-      await failure { _ = try accounts.all() }, await failure { _ = try accounts.where(\.email == "x").count() },
-      await failure { _ = try await accounts.page(1, .leader) }, await failure { _ = try await updates.next() },
-      await failure { _ = try node.snapshot().read { try $0.first(Account.where(.all)) } },
-      await failure { try await node.leader.run(DeleteAccounts()) },
+      await failure { _ = try await accounts.all() },
+      await failure { _ = try await accounts.where(\.email == "x").count() },
+      await failure { _ = try await accounts.page(1) }, await failure { _ = try await updates.next() },
+      await failure { _ = try await node.keyspace.snapshot().read { try $0.first(Account.where(.all)) } },
+      await failure { try await node.keyspace.run(DeleteAccounts()) },
       await failure { try await accounts.insert(Account(id: "third", email: "x")) },
-      await failure { try node.write { try $0.upsert(Account(id: "old", email: "x")) } },
+      await failure { try node.standalone().write { try $0.upsert(Account(id: "old", email: "x")) } },
     ] {
       #expect(text.hasPrefix("newerVersion") && text.contains("'account:new'"), "\(text)")
     }
     // These take no new value.
     try await accounts.update("old") { $0.visits += 1 }
     try await accounts.insert(Account(id: "third"))
-    let page = try accounts.skippingUnreadable().order(by: \.email).where(.all).page(5)
+    let page = try await accounts.skippingUnreadable().order(by: \.email).where(.all).page(5)
     #expect(page.map(\.id) == ["third", "old"] && page.unreadableCount == 1)
     try await accounts.upsert(Account(id: "new", email: "x"))
-    #expect(try accounts.count() == 3)
-    try node.set("account:cut", #"{"id":"cu"#)
+    #expect(try await accounts.count() == 3)
+    try node.standalone().set("account:cut", #"{"id":"cu"#)
     #expect(
-      await failure { _ = try accounts.count() }.hasPrefix(
+      await failure { _ = try await accounts.count() }.hasPrefix(
         "notConvertible: a query of 'account' may lack 'account:cut', which"))
     try await accounts.expire("cut", in: .milliseconds(1))
-    try await waitUntil("the damaged record has expired") { (try? accounts.count()) == 3 }
+    try await waitUntil("the damaged record has expired") { (try? await accounts.count()) == 3 }
   }
 
   @Test func `a leader that cannot read a record does not let its unique value pass`() async throws {
     let cluster = SimulatedCluster(seed: 1, clients: 0, durability: .quorum, storage: .always)
     #expect(cluster.run(for: .seconds(20), untilSettled: true))
     let leader = try #require(cluster.leader)
-    let old = try cluster.collection(Account.self, on: leader)
-    let follower = try cluster.collection(Account.self, on: try #require(cluster.nodeNames.first { $0 != leader }))
-    try cluster.write { try $0.set("account:new", Self.newer) }
+    let old = try cluster.records(Account.self, on: leader)
+    let follower = try cluster.records(Account.self, on: try #require(cluster.nodeNames.first { $0 != leader }))
+    try cluster.writeUncommitted { try $0.set("account:new", Self.newer) }
     for accounts in [old, follower] {
       #expect(await failure { try await accounts.insert(Account(id: "a", email: "x")) }.hasPrefix("newerVersion"))
     }
-    #expect(try cluster.read { $0.count } == 1)
+    #expect(try cluster.readAndWait { $0.count } == 1)
   }
 
   @Test func `an instance that cannot read the stored records does not become ready`() async throws {
@@ -83,14 +84,14 @@ private struct DeleteAccounts: CustomCommand {
     let configuration = Node.Configuration(directory: folder.path, persistence: .appendOnly(.everySecond))
     let first = try Node(configuration: configuration)
     try first.start()
-    try await first.collection(Account.self).insert(Account(id: "a"))
+    try await first.keyspace.records(Account.self).insert(Account(id: "a"))
     #expect(try first.health.isReady)
     // A later write must not take all instances out of service.
-    try first.set("account:new", Self.newer)
+    try first.standalone().set("account:new", Self.newer)
     #expect(try first.health.isReady)
     first.stop()
     let second = try Node(configuration: configuration)
-    let accounts = second.collection(CarelessAccount.self)
+    let accounts = second.keyspace.records(CarelessAccount.self)
     try second.start()
     #expect(try !second.health.isReady)
     for id in ["a", "new"] { try await accounts.delete(id) }
@@ -104,30 +105,32 @@ private struct DeleteAccounts: CustomCommand {
     configuration.replicaOf = Node.Configuration.Endpoint(host: "127.0.0.1", port: port)
     let replica = try runningNode(configuration)
     defer { replica.stop() }
-    let accounts = replica.collection(Account.self)
+    let accounts = replica.keyspace.records(Account.self)
     for text in [
-      await failure { _ = try accounts.count() }, await failure { _ = try accounts.get("a") },
-      await failure { _ = try replica.read { try $0.all(Account.where(.all)) } },
+      await failure { _ = try replica.localData.read { try $0.count(of: Account.where(.all)) } },
+      await failure { _ = try replica.localData.read { try $0.get(Account.self, id: "a") } },
+      await failure { _ = try replica.localData.read { try $0.all(Account.where(.all)) } },
     ] {
       #expect(text == "loading: LOADING this instance has not received its cluster's records yet")
     }
     let primary = try runningNode(Node.Configuration(port: port))
     defer { primary.stop() }
-    #expect(try await accounts.count(.leader) == 0 && accounts.get("a") == nil)
+    #expect(try await accounts.count() == 0)
+    #expect(try await accounts.with(consistency: .local).get("a") == nil)
   }
 
   @Test func `old records are rewritten, and present ones are left alone`() async throws {
     let node = try runningNode()
     defer { node.stop() }
-    try node.write { db in
+    try node.standalone().write { db in
       for i in 0..<250 { try db.set("account:\(i)", #"{"email":"\#(i)","id":"\#(i)","visits":0}"#) }
     }
-    let accounts = node.collection(RenamedAccount.self)
+    let accounts = node.keyspace.records(RenamedAccount.self)
     try await accounts.insert(RenamedAccount(id: "new", address: "x"))
     try await accounts.expire("7", in: .seconds(1000))
     #expect(try await accounts.rewriteOldRecords() == 250)
-    #expect(try node.get("account:7", as: String.self) == #"{"address":"7","id":"7","tern:version":2}"#)
-    #expect(try node.read { $0.lifetime(of: "account:7") } != .unlimited)
+    #expect(try node.standalone().get("account:7", as: String.self) == #"{"address":"7","id":"7","tern:version":2}"#)
+    #expect(try node.standalone().read { $0.lifetime(of: "account:7") } != .unlimited)
     #expect(try await accounts.rewriteOldRecords() == 0)
   }
 }

@@ -13,9 +13,9 @@ import Testing
     var id: Int, email: String
   }
 
-  private func members(in cluster: SimulatedCluster, onLeader: Bool) throws -> RecordCollection<Member> {
-    for instance in cluster.instances { _ = instance.collection(Member.self) }
-    return try #require(cluster.instances.last { $0.isLeader == onLeader }).collection(Member.self)
+  private func members(in cluster: SimulatedCluster, onLeader: Bool) throws -> TernRecords<Member> {
+    for instance in cluster.instances { _ = instance.keyspace.records(Member.self) }
+    return try #require(cluster.instances.last { $0.isLeader == onLeader }).keyspace.records(Member.self)
   }
 
   private func concurrently<Value: Sendable>(_ count: Int, _ body: @escaping @Sendable (Int) async throws -> Value)
@@ -40,7 +40,7 @@ import Testing
       try await ConsistencyToken.ofWrites { try await members.insert { Member(id: $0, email: "\(number)") } }
     }.map { try $0.get() }
     #expect(results.map(\.value.id).sorted() == Array(1...100) && results.allSatisfy { $0.token != nil })
-    #expect(try members.count() == 100)
+    #expect(try await members.with(consistency: .local).count() == 100)
   }
 
   @Test(arguments: [true, false]) func `inserts continue after a client's id`(onLeader: Bool) async throws {
@@ -66,7 +66,7 @@ import Testing
         let successor = try #require(cluster.world.workingLeader)
         let core = try #require(successor.core)
         let use = IDUse(counter: "tern:ids:member", last: 3, source: .lease(step: 3))
-        try SimulatedInstance(cluster: cluster, name: successor.name).write {
+        try SimulatedInstance(cluster: cluster, name: successor.name).writeUncommitted {
           Referee.of(core).sequences.markUsed(use, in: $0)
         }
         cluster.heal()
@@ -84,7 +84,7 @@ import Testing
     try await members.insert(Member(id: 40, email: "first"))
     try cluster.awaitReadLeases()
     let late = try await members.insert { id in
-      try cluster.write { _ = try $0.command("FLUSHALL") }
+      try cluster.writeUncommitted { _ = try $0.command("FLUSHALL") }
       return Member(id: id, email: "late")
     }
     #expect(late.id == 41)
@@ -103,7 +103,8 @@ import Testing
       if case .failure(let error) = result { (error as? TernError)?.code ?? .other } else { nil }
     }
     #expect(codes == Array(repeating: .duplicate, count: 20))
-    #expect(try members.count() == 50 && members.problems().isEmpty)
+    #expect(try await members.with(consistency: .local).count() == 50)
+    #expect(try await members.with(consistency: .local).problems().isEmpty)
   }
 
   @Test(arguments: testSeeds(1...3)) func `a failover applies each insert of a batch once`(seed: UInt64) async throws {
@@ -111,6 +112,6 @@ import Testing
     let members = try members(in: cluster, onLeader: false)
     cluster.crashBeforeNextAcknowledgement()
     _ = try await concurrently(60) { try await members.insert(Member(id: $0, email: "\($0)")) }.map { try $0.get() }
-    #expect(try await members.all(.leader).map(\.id) == Array(0..<60) && !cluster.crashesNext)
+    #expect(try await members.all().map(\.id) == Array(0..<60) && !cluster.crashesNext)
   }
 }

@@ -22,7 +22,7 @@ extension Card {
     on instance: SimulatedInstance, kind: Int, board: Int, id: Int, label: String
   ) async throws {
     let (cards, weightless) = (
-      instance.collection(Self.self), Self(id: 12 + id % 4, board: board, label: label, weight: 0)
+      instance.keyspace.records(Self.self), Self(id: 12 + id % 4, board: board, label: label, weight: 0)
     )
     switch kind {
     case 0: try await cards.insert(weightless)
@@ -105,8 +105,8 @@ private struct Weigh<Version: Card>: CustomCommand {
   func draw(_ count: Int) -> Int { Int.random(in: 0..<count, using: &random) }
 
   func declare<Version: Card>(_ version: Version.Type, on instance: SimulatedInstance) {
-    _ = (instance.collection(Board.self), instance.collection(version))
-    instance.register(Weigh<Version>.self)
+    _ = (instance.keyspace.records(Board.self), instance.keyspace.records(version))
+    instance.keyspace.register(Weigh<Version>.self)
   }
 
   func deploy(_ version: any Card.Type, to number: Int) throws {
@@ -120,14 +120,14 @@ private struct Weigh<Version: Card>: CustomCommand {
     if draw(3) == 0 {
       return try await version.touch(on: cluster.instances[number], kind: kind / 2, board: board, id: id, label: label)
     }
-    try await cluster.instances[number].transaction {
+    try await cluster.instances[number].keyspace.transaction {
       try version.change($0, kind: kind, board: board, id: id, label: label)
     }
   }
 
   /// Reads the keys as the newest version does, without any instance's indexes.
   func check() throws {
-    try cluster.read { db in
+    try cluster.readAndWait { db in
       let cards = try (0..<16).compactMap { try db.get(SplitCard.self, id: $0) }
       if try cards.reduce(0, { $0 + $1.weight }) != db.get("total", as: Int.self) ?? 0 {
         violations.append("the sum differs")
@@ -212,16 +212,18 @@ private struct Weigh<Version: Card>: CustomCommand {
     let (new, old) = (cluster.instances[followers[0]], cluster.instances[followers[1]])
     cluster.run(for: .seconds(2))
     #expect(new.isLeader)
-    try await new.collection(Board.self).insert(Board(id: 1))
-    try await new.collection(SplitCard.self).insert(SplitCard(id: 1, board: 1, label: "a", weight: 7))
-    #expect(try old.leader().run(Weigh<FirstCard>()) == 7)
+    try await new.keyspace.records(Board.self).insert(Board(id: 1))
+    try await new.keyspace.records(SplitCard.self).insert(SplitCard(id: 1, board: 1, label: "a", weight: 7))
+    #expect(try await old.keyspace.run(Weigh<FirstCard>()) == 7)
 
     try cluster.crash(new.name)
     cluster.run(for: .seconds(5))
-    #expect { try old.leader().run(Weigh<FirstCard>()) } throws: { ($0 as? TernError)?.code == .newerVersion }
+    await #expect { try await old.keyspace.run(Weigh<FirstCard>()) } throws: {
+      ($0 as? TernError)?.code == .newerVersion
+    }
     cluster.restartAll()
     cluster.run(for: .seconds(10))
-    #expect(try old.leader().run(Weigh<FirstCard>()) == 7 && new.isLeader)
+    #expect(try await old.keyspace.run(Weigh<FirstCard>()) == 7 && new.isLeader)
   }
 
   @Test func `a command that follows the new version's first write at once waits for the takeover`() async throws {
@@ -229,8 +231,8 @@ private struct Weigh<Version: Card>: CustomCommand {
     let number = try #require(rollout.cluster.instances.firstIndex { !$0.isLeader })
     try rollout.deploy(SplitCard.self, to: number)
     let new = rollout.cluster.instances[number]
-    try await new.transaction { try SplitCard.change($0, kind: 2, board: 1, id: 1, label: "a") }
-    #expect(try new.leader().run(Weigh<SplitCard>()) == 5 && new.isLeader)
+    try await new.keyspace.transaction { try SplitCard.change($0, kind: 2, board: 1, id: 1, label: "a") }
+    #expect(try await new.keyspace.run(Weigh<SplitCard>()) == 5 && new.isLeader)
   }
 
   @Test func `the role stays where it is if neither of two versions reads all that the other does`() throws {
@@ -243,8 +245,8 @@ private struct Weigh<Version: Card>: CustomCommand {
     }
     let cluster = SimulatedCluster(seed: 5, instances: 3)
     let leader = try #require(cluster.instances.first { $0.isLeader })
-    _ = leader.collection(SplitCard.self)
-    for instance in cluster.instances where !instance.isLeader { _ = instance.collection(NewBoard.self) }
+    _ = leader.keyspace.records(SplitCard.self)
+    for instance in cluster.instances where !instance.isLeader { _ = instance.keyspace.records(NewBoard.self) }
     cluster.run(for: .seconds(5))
     #expect(leader.isLeader)
   }

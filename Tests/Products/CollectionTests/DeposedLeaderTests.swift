@@ -15,7 +15,7 @@ import Testing
   @Test func `a deposed leader keeps its indexes, without the entries of its last writes`() async throws {
     let cluster = SimulatedCluster(seed: 1, instances: 3)
     let old = try #require(cluster.instances.first { $0.isLeader })
-    let seats = old.collection(Seat.self)
+    let seats = old.keyspace.records(Seat.self).with(consistency: .local)
     let committed = [Seat(id: 1, holder: "a"), Seat(id: 2, holder: "b")]
     for seat in committed { try await seats.upsert(seat) }
     let node = try cluster.running(old.name)
@@ -23,11 +23,11 @@ import Testing
     try cluster.isolate(old.name)
     node.take(["DEL", "seat:1"])
     node.take(["SET", "seat:2", #"{"id":2,"holder":"a"}"#])
-    #expect(try seats.where(\.holder == "a").all().map(\.id) == [2])
+    #expect(try await seats.where(\.holder == "a").all().map(\.id) == [2])
     cluster.advance(by: .seconds(5))
     cluster.heal()
     cluster.advance(by: .seconds(3))
-    #expect(try seats.where(\.holder >= "a").all() == committed)
+    #expect(try await seats.where(\.holder >= "a").all() == committed)
     #expect(node.core?.engine.derived.generation == generation)
   }
 }

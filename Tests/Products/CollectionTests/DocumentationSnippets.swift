@@ -115,7 +115,7 @@ import Testing
         try db.increment("balance:bob", by: amount)
       }
     }
-    #expect(try !node.exists("balance:ada"))
+    #expect(try !node.standalone().exists("balance:ada"))
   }
 
   @Test func `a member stars a project, and a login is taken`() async throws {
@@ -222,5 +222,5 @@ import Testing
     }
     #expect(left == balance)
   }
-  #expect(try node.get("notes") == 2)
+  #expect(try node.standalone().get("notes") == 2)
 }

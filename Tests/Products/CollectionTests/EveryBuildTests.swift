@@ -102,7 +102,7 @@ private struct NameWithComma: Record {
   @Test func `a duplicate is told apart under every key path to its field`() async throws {
     let node = try runningNode()
     defer { node.stop() }
-    let people = node.collection(Person.self)
+    let people = node.keyspace.records(Person.self)
     try await people.insert(Person(1))
     func causes(_ change: (inout Person) -> Void) async throws -> [String] {
       var person = Person(2)
@@ -127,7 +127,7 @@ private struct NameWithComma: Record {
   @Test func `properties at one offset are different fields`() async throws {
     let node = try runningNode()
     defer { node.stop() }
-    let marked = node.collection(Marked.self)
+    let marked = node.keyspace.records(Marked.self)
     try await marked.insert(Marked(id: 1, code: "a", name: "b"))
     #expect(RecordSchema<Marked>.shared.labels.first == "code")
     if RuntimeImitation.current != .otherLayout {
@@ -142,17 +142,17 @@ private struct NameWithComma: Record {
     }
     #expect(takenCode.isDuplicate(of: \Marked.code))
     #expect(!takenCode.isDuplicate(of: \Marked.other))
-    #expect(try !marked.where(\.id == 1).explain().scans)
+    #expect(try await !marked.where(\.id == 1).explain().scans)
   }
 
   @Test func `an index whose getter reads other state throws instead of answering wrongly`() async throws {
     let node = try runningNode()
     defer { node.stop() }
-    let bills = node.collection(Bill.self)
+    let bills = node.keyspace.records(Bill.self)
     try await bills.insert(Bill(id: 1, due: 5))
     today.store(10, ordering: .relaxed)
     let path = try #require(Bill.indexes[0].fields[0].path as? KeyPath<Bill, Bool>)
-    let error = #expect(throws: TernError.self) { try bills.where(path == false).all() }
+    let error = await #expect(throws: TernError.self) { try await bills.where(path == false).all() }
     #expect(error?.code == .staleIndex)
   }
 
@@ -160,14 +160,14 @@ private struct NameWithComma: Record {
     let log = LogLines()
     let node = try runningNode(log: log)
     defer { node.stop() }
-    let labelled = node.collection(Labelled.self)
+    let labelled = node.keyspace.records(Labelled.self)
     try await labelled.insert(Labelled(id: 1, handle: "Ada", mail: "m", tags: ["color": "red"]))
     let schema = RecordSchema<Labelled>.shared
     #expect(schema.labels.starts(with: ["handle", "slug", "color", "mail"]))
     let entries = schema.fields.map { FieldIdentity.of($0).stored.entries }
     #expect(entries.starts(with: ["handle: String", "slug: String", "color: Optional<String>", "mail: String"]))
     #expect(schema.uniqueIndexes == "(slug)")
-    #expect(try labelled.where(\.handle == "Ada").count() == 1)
+    #expect(try await labelled.where(\.handle == "Ada").count() == 1)
     if RuntimeImitation.current != .otherLayout { #expect(schema.warnings.isEmpty) }
   }
 
@@ -175,8 +175,8 @@ private struct NameWithComma: Record {
     let log = LogLines()
     let node = try runningNode(log: log)
     defer { node.stop() }
-    _ = node.collection(Unlabelled.self)
-    _ = node.collection(Unlabelled.self)
+    _ = node.keyspace.records(Unlabelled.self)
+    _ = node.keyspace.records(Unlabelled.self)
     try await waitUntil("the warning") { !log.containing("'tags.computed1'").isEmpty }
     #expect(log.containing(".named(").count == 1)
   }
@@ -184,9 +184,9 @@ private struct NameWithComma: Record {
   @Test func `a wrong name does not lead a query to another property`() async throws {
     let node = try runningNode()
     defer { node.stop() }
-    let records = node.collection(Mislabelled.self)
+    let records = node.keyspace.records(Mislabelled.self)
     try await records.insert(Mislabelled(id: 1, title: "ada", owner: "bob"))
-    #expect(try records.where(\.owner == "ada").all().isEmpty)
+    #expect(try await records.where(\.owner == "ada").all().isEmpty)
     #expect(RecordSchema<Mislabelled>.shared.warnings.first?.contains("'owner' to the property 'title'") == true)
   }
 

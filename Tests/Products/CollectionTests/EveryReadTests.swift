@@ -42,10 +42,10 @@ private final class Registers: @unchecked Sendable {
     cluster = SimulatedCluster(seed: seed, instances: 3)
     random = SplitMix64(seed: seed)
     for name in cluster.nodeNames { try cluster.setLag(.milliseconds(draw(6)), of: name) }
-    for instance in cluster.instances { services[instance.name] = Services(instance) }
+    for instance in cluster.instances { services[instance.name] = Services(instance.keyspace) }
     for id in 0..<3 {
-      try await cluster.collection(Register.self).insert(Register(id: id, name: id))
-      try await cluster.transaction { try Self.writeSession(id, version: 0, in: $0) }
+      try await cluster.keyspace.records(Register.self).insert(Register(id: id, name: id))
+      try await cluster.keyspace.transaction { try Self.writeSession(id, version: 0, in: $0) }
     }
     cluster.commandLimit = .milliseconds(300)
   }
@@ -106,27 +106,28 @@ private final class Registers: @unchecked Sendable {
   }
 
   private func version(_ id: Int, way: Int, on instance: SimulatedInstance) async throws -> Int? {
-    let all = instance.collection(Register.self)
+    let all = instance.keyspace.records(Register.self)
     let one = all.where(\.name == id)
     func anyClosure(_ db: borrowing Reader) throws -> Int? { try Self.version(id, way: draw(Self.closureWays), in: db) }
     switch way {
-    case 0..<Self.closureWays: return try await instance.read(.leader) { try Self.version(id, way: way, in: $0) }
-    case 9...12: return try await instance.read(.leader) { throw Answer(version: try anyClosure($0)) }
-    case 13: return try await all.get(id, .leader)?.version
-    case 14: return try await all.get([id, 9], .leader)[0]?.version
-    case 15: return try await one.first(.leader)?.version
-    case 16: return try await one.sum(\.version, .leader)
-    case 17: return try await one.page(1, including: .one(Register.self, by: \.id), .leader).first?.related?.version
-    case 18: return try await one.stream(.leader).first { _ in true }?.version
-    case 19: return try await all.search("register\(id)").best(1, .leader).first?.record.version
+    case 0..<Self.closureWays: return try await instance.keyspace.read { try Self.version(id, way: way, in: $0) }
+    case 9...12: return try await instance.keyspace.read { throw Answer(version: try anyClosure($0)) }
+    case 13: return try await all.get(id)?.version
+    case 14: return try await all.get([id, 9])[0]?.version
+    case 15: return try await one.first()?.version
+    case 16: return try await one.sum(\.version)
+    case 17: return try await one.page(1, including: .one(Register.self, by: \.id)).first?.related?.version
+    case 18: return try await one.stream().first { _ in true }?.version
+    case 19: return try await all.search("register\(id)").best(1).first?.record.version
     case 20:
-      return try await all.nearest(\.place, to: Register(id: id, name: id).place).best(1, .leader).first?.record.version
+      return try await all.nearest(\.place, to: Register(id: id, name: id).place).best(1).first?.record.version
     case 21: return try await services[instance.name]?.sessions("registers", of: Int.self).use("\(id)")
-    case 22: return try cluster.read(anyClosure)
-    case 23: return try await instance.transaction { try anyClosure($0.reader) }
-    case 24: return try instance.leader().run(.command("HVALS", "copy:\(id)")).elements?.first?.bytes?.as(Int.self) ?? 0
-    case 25: return try await one.order(by: \.version).page(1, .leader).first?.version
-    default: return try instance.leader().run(.command("HGET", "copy:\(id)", "version")).bytes?.as(Int.self) ?? 0
+    case 22: return try cluster.readAndWait(anyClosure)
+    case 23: return try await instance.keyspace.transaction { try anyClosure($0.reader) }
+    case 24:
+      return try await instance.keyspace.run(.command("HVALS", "copy:\(id)")).elements?.first?.bytes?.as(Int.self) ?? 0
+    case 25: return try await one.order(by: \.version).page(1).first?.version
+    default: return try await instance.keyspace.run(.command("HGET", "copy:\(id)", "version")).bytes?.as(Int.self) ?? 0
     }
   }
 
@@ -161,7 +162,8 @@ private final class Registers: @unchecked Sendable {
     for usesToken in [true, false] {
       let written = writeUnawaited(id) ?? 0
       let token = ConsistencyToken(try #require(cluster.leadingNode?.core).notePosition())
-      let found = try await instance.read(usesToken ? .after(token) : .atMost(behind: .zero)) {
+      let found = try await instance.keyspace.with(consistency: usesToken ? .after(token) : .atMost(behind: .zero)).read
+      {
         try Self.version(id, way: way, in: $0)
       }
       if found ?? -1 < written {
@@ -183,7 +185,7 @@ private final class Registers: @unchecked Sendable {
     version += 1
     try #require(cluster.instances.first { $0.isLeader }).setAlone("alone", to: version)
     let found = [
-      try await instance.read(.leader) { try $0.get("alone", as: Int.self) }, try instance.getAlone("alone"),
+      try await instance.keyspace.read { try $0.get("alone", as: Int.self) }, try instance.getAlone("alone"),
     ]
     if found != [version, version] { violations.append("\(instance.name) has \(found) after setting \(version)") }
   }
@@ -198,7 +200,7 @@ private final class Registers: @unchecked Sendable {
       nonisolated(unsafe) var task = withUnsafeCurrentTask { $0 }
       defer { task = nil }
       cluster.world.after(1500) { _ in task?.cancel() }
-      let versions = instance.observe { db in
+      let versions = instance.keyspace.with(consistency: .local).observe { db in
         wanted = wanted ?? act() ?? 0
         return try Self.version(id, way: way, in: db) ?? -1
       }
@@ -241,7 +243,7 @@ private final class Registers: @unchecked Sendable {
       }
       cluster.endFaults()
       #expect(cluster.run(for: .seconds(20), untilSettled: true))
-      for register in try await cluster.collection(Register.self).all(.leader) {
+      for register in try await cluster.keyspace.records(Register.self).all() {
         for version in seen[register.id].subtracting(register.history) {
           violations.append("version \(version) was undone")
         }

@@ -1,11 +1,12 @@
 import Foundation
-import Tern
 import TernEngine
 import TernNode
 import TernServices
 import TernSimulation
 import TernWire
+import Testing
 
+@testable import Tern
 @testable import TernTesting
 
 struct Tally: Record { var id: Int, count = 0 }
@@ -19,18 +20,12 @@ struct Bump: CustomCommand {
   func run(_ db: borrowing Writer) throws -> Int { try db.increment("count") }
 }
 
-/// Calls through a protocol get no warning.
-private protocol DeprecatedWrites {
-  func countDurably() throws -> Int
-  func countByCommands() throws -> Int
-}
-
-extension SimulatedInstance: DeprecatedWrites {
-  @available(*, deprecated)
-  fileprivate func countDurably() throws -> Int { try write(durability: .configured) { try $0.increment("count") } }
-  @available(*, deprecated)
-  fileprivate func countByCommands() throws -> Int {
-    try leader().transaction(.incrby("count", increment: 2), .decr("count")).1.get()
+extension TernKeyspace {
+  /// Commits encoded commands. Unlike `run`, it stays on the caller's actor, whose tasks then take turns.
+  @discardableResult
+  nonisolated(nonsending) func commit(_ batch: ForwardedBatch) async throws -> ForwardedBatch.Outcome {
+    let instance = try #require(instance)
+    return try await instance.commit(CommandWrite(batch, options: commitOptions(on: instance)))
   }
 }
 
@@ -84,9 +79,9 @@ extension SimulatedCluster {
   init(_ cluster: SimulatedCluster, seed: UInt64) async throws {
     self.cluster = cluster
     random = SplitMix64(seed: seed)
-    _ = (Services(cluster), cluster.collection(Slip.self))
+    _ = (Services(cluster.keyspace), cluster.keyspace.records(Slip.self))
     cluster.register(Bump.self)
-    try await cluster.collection(Tally.self).insert(Tally(id: 1))
+    try await cluster.keyspace.records(Tally.self).insert(Tally(id: 1))
     try cluster.setLag(.milliseconds(5), of: cluster.nodeNames[0])
   }
 
@@ -100,34 +95,36 @@ extension SimulatedCluster {
   private var ways: [Way] {
     let id = "call:\(next())"
     return [
-      ("transaction", "count", { try await $0.transaction { try $0.increment("count") } }),
-      ("transaction once", "count", { try await $0.transaction(once: id) { try $0.increment("count") } }),
-      ("durable write", "count", { try ($0 as any DeprecatedWrites).countDurably() }),
-      ("command", "count", { try $0.leader().run(.incr("count")) }),
-      ("commands", "count", { try ($0 as any DeprecatedWrites).countByCommands() }),
+      ("transaction", "count", { try await $0.keyspace.transaction { try $0.increment("count") } }),
+      ("transaction once", "count", { try await $0.keyspace.transaction(once: id) { try $0.increment("count") } }),
+      ("command", "count", { try await $0.keyspace.run(.incr("count")) }),
+      ("commands", "count", { try await $0.keyspace.pipeline(.incrby("count", increment: 2), .decr("count")).1 }),
       (
         "script", "count",
-        { try $0.leader().run(.command("EVAL", "return redis.call('incr', 'count')", 0)).integer ?? 0 }
+        { try await $0.keyspace.run(.command("EVAL", "return redis.call('incr', 'count')", 0)).integer ?? 0 }
       ),
-      ("custom command", "count", { try $0.leader().run(Bump()) }),
-      ("custom command once", "count", { try $0.leader().run(Bump(), once: id, rememberedFor: .seconds(600)) }),
-      ("update of a key", "count", { try await $0.leader().update(Key<Int>("count")) { $0 = ($0 ?? 0) + 1 } ?? 0 }),
-      ("update", "tally", { try await $0.collection(Tally.self).update(1) { $0.count += 1 }?.count ?? 0 }),
+      ("custom command", "count", { try await $0.keyspace.run(Bump()) }),
+      ("custom command once", "count", { try await $0.keyspace.run(Bump(), once: id, rememberedFor: .seconds(600)) }),
+      ("update of a key", "count", { try await $0.keyspace.update(Key<Int>("count")) { $0 = ($0 ?? 0) + 1 } ?? 0 }),
+      ("update", "tally", { try await $0.keyspace.records(Tally.self).update(1) { $0.count += 1 }?.count ?? 0 }),
       ("update by query", "tally", updateByQuery),
       (
         "transaction on a hash", "hash",
-        { try await $0.transaction { try $0.hincrby("hash", field: "count", increment: 1) } }
+        { try await $0.keyspace.transaction { try $0.hincrby("hash", field: "count", increment: 1) } }
       ),
-      ("new id", "ids", { try await $0.collection(Slip.self).insert { Slip(id: $0) }.id }),
-      ("new id in a transaction", "ids", { try await $0.transaction { try $0.insert(Slip.self) { Slip(id: $0) }.id } }),
-      ("job", "jobs", { try $0.leader().run(AddJob(queue: Bytes(Letter.queue), job: "{}")) }),
-      ("job in a transaction", "jobs", { try await $0.transaction { try $0.enqueue(Letter()) } }),
+      ("new id", "ids", { try await $0.keyspace.records(Slip.self).insert { Slip(id: $0) }.id }),
+      (
+        "new id in a transaction", "ids",
+        { try await $0.keyspace.transaction { try $0.insert(Slip.self) { Slip(id: $0) }.id } }
+      ),
+      ("job", "jobs", { try await $0.keyspace.run(AddJob(queue: Bytes(Letter.queue), job: "{}")) }),
+      ("job in a transaction", "jobs", { try await $0.keyspace.transaction { try $0.enqueue(Letter()) } }),
     ]
   }
 
   private func updateByQuery(on instance: SimulatedInstance) async throws -> Int {
     var count = 0
-    try await instance.collection(Tally.self).where(\.id == 1).update { tally in
+    try await instance.keyspace.records(Tally.self).where(\.id == 1).update { tally in
       tally.count += 1
       count = tally.count
     }
@@ -182,7 +179,7 @@ extension SimulatedCluster {
       return true
     } catch let error as TernError where error.serverCode == "OOM" {
       seen.insert("full")
-    } catch let error as TernError where error.code == .notRunning || name == "durable write" {
+    } catch let error as TernError where error.code == .notRunning {
       return error.isOutcomeUnknown
     } catch {
       if crashes() == before { violations.append("\(name): \(error)") }
@@ -198,7 +195,7 @@ extension SimulatedCluster {
       if !isNew || result <= before.max() ?? 0 {
         violations.append("\(way.name) returned \(result) after \(before.max() ?? 0)")
       }
-      if let shown = try? instance.read({ try stored(way.counter, in: $0) }), shown <= before.count {
+      if let shown = try? instance.readLocally({ try stored(way.counter, in: $0) }), shown <= before.count {
         violations.append("\(way.name) is not shown")
       }
       if way.name.hasSuffix("once"), let again = try? await way.run(cluster.instances[draw(3)]), again != result {
@@ -210,7 +207,7 @@ extension SimulatedCluster {
 
   /// A second run of one of these calls would have another result.
   private func live(on instance: SimulatedInstance) async throws {
-    let (slips, id) = (instance.collection(Slip.self), -next())
+    let (slips, id) = (instance.keyspace.records(Slip.self), -next())
     try await slips.insert(Slip(id: id, seat: id))
     try await slips.upsert(Slip(id: id, seat: id), expiresIn: .seconds(3600))
     do {
@@ -226,7 +223,7 @@ extension SimulatedCluster {
   private func confirmOrResell(on instance: SimulatedInstance) async throws {
     let seat = next()
     let held = Slip.where(\.seat == seat)
-    let end = try await instance.transaction { db in
+    let end = try await instance.keyspace.transaction { db in
       try db.insert(Slip(id: -seat, seat: seat), expiresIn: .milliseconds(200))
       return db.unixMilliseconds + 200
     }
@@ -234,12 +231,12 @@ extension SimulatedCluster {
       by: .milliseconds(end - (try cluster.read(on: instance.name) { $0.unixMilliseconds }) - Int64(1 + draw(4))))
     func resell() async throws -> Bool {
       cluster.advance(by: .milliseconds(4))
-      return try await cluster.transaction { db in
+      return try await cluster.keyspace.transaction { db in
         try db.first(held) == nil && !db.exists("confirmed:\(seat)") && db.increment("resold:\(seat)") > 0
       }
     }
     var resale: Task<Bool, any Error>?
-    let isConfirmed = try? await instance.transaction { db in
+    let isConfirmed = try? await instance.keyspace.transaction { db in
       // It begins here, so that it falls between the first run and its commit.
       resale = resale ?? Task { try await resell() }
       return try db.first(held) != nil && db.increment("confirmed:\(seat)") > 0
@@ -252,7 +249,7 @@ extension SimulatedCluster {
   /// Compares the data with the calls that have returned.
   func conclude() throws {
     for (name, counter) in counters {
-      let total = try cluster.read { try stored(name, in: $0) }
+      let total = try cluster.readAndWait { try stored(name, in: $0) }
       if !(0...counter.unknown).contains(total - counter.results.count) {
         violations.append("\(name): \(total) after \(counter.results.count) calls")
       }

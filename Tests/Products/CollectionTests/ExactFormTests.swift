@@ -45,11 +45,11 @@ private struct Repeat<Value: Codable & Sendable>: CustomCommand {
     cluster.register(Repeat<Value>.self)
     for (number, value) in values.enumerated() {
       for instance in cluster.instances {
-        let leader: any KeyspaceLeading = instance.leader()
+        let store = instance.keyspace
         let results: [Value] = [
-          try await leader.transaction(once: "closure \(number)") { _ in value },
-          try await leader.run(Repeat(value: value)),
-          try await leader.run(Repeat(value: value), once: "command \(number)"),
+          try await store.transaction(once: "closure \(number)") { _ in value },
+          try await store.run(Repeat(value: value)),
+          try await store.run(Repeat(value: value), once: "command \(number)"),
         ]
         #expect("\(results)" == "\([value, value, value])")
       }
@@ -76,7 +76,7 @@ private struct Repeat<Value: Codable & Sendable>: CustomCommand {
   @Test func `a result that was never misread keeps the form that older releases store`() async throws {
     let node = try runningNode()
     defer { node.stop() }
-    try await node.transaction(once: "a") { _ in [Cell.bool(true), .string("x")] }
-    #expect(try node.get("__tern:once:a", as: String.self)?.contains(":*2\r\n:1\r\n$1\r\nx\r\n") == true)
+    try await node.keyspace.transaction(once: "a") { _ in [Cell.bool(true), .string("x")] }
+    #expect(try node.standalone().get("__tern:once:a", as: String.self)?.contains(":*2\r\n:1\r\n$1\r\nx\r\n") == true)
   }
 }

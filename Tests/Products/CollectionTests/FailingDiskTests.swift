@@ -32,7 +32,7 @@ import Testing
   func `every awaited write waits for the successor`(call: Call, isOnLeader: Bool) async throws {
     let cluster = SimulatedCluster(seed: 1, instances: 3)
     // Any instance may come to lead, and needs the commands of sessions.
-    for instance in cluster.instances { _ = Services(instance) }
+    for instance in cluster.instances { _ = Services(instance.keyspace) }
     _ = try await cluster.instances[0].keyspace.command("RPUSH", "list", 1, 2, 3, 4, 5)
     let leader = try #require(cluster.leader)
     let store = try #require(cluster.instances.first { ($0.name == leader) == isOnLeader }).keyspace

@@ -38,8 +38,8 @@ private struct Postcard: Sent, Titled {
 }
 
 @Suite(.timeLimit(.minutes(5))) struct FieldPathTests {
-  private func cards(on node: Node) async throws -> RecordCollection<Postcard> {
-    let cards = node.collection(Postcard.self)
+  private func cards(on node: Node) async throws -> TernRecords<Postcard> {
+    let cards = node.keyspace.records(Postcard.self)
     try await cards.insert(Postcard(code: "1", sender: "ada", subject: "bob"))
     try await cards.insert(Postcard(code: "2", sender: "bob", subject: "hello", place: Place(city: "Rome")))
     return cards
@@ -51,22 +51,22 @@ private struct Postcard: Sent, Titled {
     let cards = try await cards(on: node)
     func check(
       _ condition: RecordCondition<Postcard>, finds id: String, sourceLocation: SourceLocation = #_sourceLocation
-    ) throws {
+    ) async throws {
       let query = cards.where(condition)
-      #expect(try query.all().map(\.id) == [id], sourceLocation: sourceLocation)
-      if Build.namesGetters { #expect(try !query.explain().scans, sourceLocation: sourceLocation) }
+      #expect(try await query.all().map(\.id) == [id], sourceLocation: sourceLocation)
+      if Build.namesGetters { #expect(try await !query.explain().scans, sourceLocation: sourceLocation) }
     }
-    for path in [Postcard.senderPath, \.sender] { try check(path == "bob", finds: "2") }
-    for path in [Postcard.subjectPath, \.subject] { try check(path == "bob", finds: "1") }
-    for path in [Postcard.idPath, \.id] { try check(path == "2", finds: "2") }
-    try check(Postcard.foldedCityPath == "ROME", finds: "2")
-    try check(Postcard.lengthPath == 3, finds: "1")
-    try check(Postcard.senderPath == "ada" && Postcard.subjectPath == "bob", finds: "1")
+    for path in [Postcard.senderPath, \.sender] { try await check(path == "bob", finds: "2") }
+    for path in [Postcard.subjectPath, \.subject] { try await check(path == "bob", finds: "1") }
+    for path in [Postcard.idPath, \.id] { try await check(path == "2", finds: "2") }
+    try await check(Postcard.foldedCityPath == "ROME", finds: "2")
+    try await check(Postcard.lengthPath == 3, finds: "1")
+    try await check(Postcard.senderPath == "ada" && Postcard.subjectPath == "bob", finds: "1")
     guard Build.namesGetters else { return }
-    #expect(try !cards.where(\.sender == "ada").order(by: \.id).explain(limit: 1).sorts)
-    #expect(try !cards.where(Postcard.senderPath == "ada").order(by: \.rank).explain(limit: 1).sorts)
-    let cursor = try cards.order(by: \.subject).page(1).next
-    #expect(try cards.where(\.rank > 0).order(by: Postcard.subjectPath).page(1, after: cursor).map(\.id) == ["2"])
+    #expect(try await !cards.where(\.sender == "ada").order(by: \.id).explain(limit: 1).sorts)
+    #expect(try await !cards.where(Postcard.senderPath == "ada").order(by: \.rank).explain(limit: 1).sorts)
+    let cursor = try await cards.order(by: \.subject).page(1).next
+    #expect(try await cards.where(\.rank > 0).order(by: Postcard.subjectPath).page(1, after: cursor).map(\.id) == ["2"])
   }
 
   @Test func `a property of an extension is not taken for the stored one with its name`() async throws {

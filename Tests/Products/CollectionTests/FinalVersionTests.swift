@@ -15,7 +15,7 @@ import Testing
   }
 
   private func declare(_ types: any Record.Type...) {
-    func declare(_ type: (some Record).Type, on instance: SimulatedInstance) { _ = instance.collection(type) }
+    func declare(_ type: (some Record).Type, on instance: SimulatedInstance) { _ = instance.keyspace.records(type) }
     for (type, instance) in zip(types, cluster.instances) { declare(type, on: instance) }
     cluster.advance(by: .seconds(2))
   }
@@ -25,7 +25,7 @@ import Testing
     async throws
   {
     declare(Patron2.self, Patron2.self, Patron1.self)
-    let patrons = cluster.instances[1].collection(Patron2.self)
+    let patrons = cluster.instances[1].keyspace.records(Patron2.self)
     #expect(
       try doctor(2).hasPrefix("SAFE")
         && doctor(2).contains("'patron' is stored in version 1, so version 2 can be rolled back"))
@@ -46,10 +46,10 @@ import Testing
 
   @Test func `a Redis client cannot store the new form before it is final`() async throws {
     declare(Patron2.self, Patron2.self, Patron2.self)
-    let patrons = cluster.instances[0].collection(Patron2.self)
+    let patrons = cluster.instances[0].keyspace.records(Patron2.self)
     try await patrons.finalizeVersion()
     try await patrons.upsert(.irreversible(1))
-    let json = try #require(try cluster.read { try $0.get("patron:1", as: String.self) })
+    let json = try #require(try cluster.readAndWait { try $0.get("patron:1", as: String.self) })
     let leader = try cluster.running(try #require(cluster.instances.first { $0.isLeader }).name)
     let write = RESPCommand.encode("SET", "patron:1", json)
     let replies = try #require(leader.ask(write + RESPCommand.encode("DEL", "tern:version:patron") + write, replies: 3))
@@ -63,16 +63,16 @@ import Testing
     let follower = try #require(cluster.instances.last { !$0.isLeader })
     try cluster.setLag(.milliseconds(200), of: follower.name)
     func write(_ patron: Patron2, afterSettingFinalTo version: Int?) async throws -> Bool {
-      try cluster.write { db in
+      try cluster.writeUncommitted { db in
         if let version { try db.set("tern:version:patron", version) } else { db.delete("tern:version:patron") }
       }
-      #expect(try follower.read { try $0.get("tern:version:patron", as: Int.self) } != version)
+      #expect(try follower.readLocally { try $0.get("tern:version:patron", as: Int.self) } != version)
       if inTransaction {
-        try await follower.transaction { try $0.upsert(patron) }
+        try await follower.keyspace.transaction { try $0.upsert(patron) }
       } else {
-        try await follower.collection(Patron2.self).upsert(patron)
+        try await follower.keyspace.records(Patron2.self).upsert(patron)
       }
-      return try cluster.read { try $0.get("patron:1", as: String.self)?.contains("tern:version") == true }
+      return try cluster.readAndWait { try $0.get("patron:1", as: String.self)?.contains("tern:version") == true }
     }
     let ada = Patron2(id: 1, email: "a", name: "Ada")
     #expect(try await write(ada, afterSettingFinalTo: 2))
@@ -96,9 +96,9 @@ import Testing
       init(migrating old: Patron1) { id = old.id }
     }
     let leader = try #require(cluster.instances.first { $0.isLeader })
-    _ = leader.collection(Other.self)
-    let new = try #require(cluster.instances.first { !$0.isLeader }).collection(Lowercased.self)
-    try await leader.collection(Patron1.self).insert(Patron1(id: 1, email: "ADA", name: ""))
+    _ = leader.keyspace.records(Other.self)
+    let new = try #require(cluster.instances.first { !$0.isLeader }).keyspace.records(Lowercased.self)
+    try await leader.keyspace.records(Patron1.self).insert(Patron1(id: 1, email: "ADA", name: ""))
     #expect(
       await failure { try await new.insert(Lowercased(migrating: Patron1(id: 2, email: "ada", name: ""))) }.hasPrefix(
         "duplicate"))
@@ -116,7 +116,7 @@ import Testing
     declare(OneWay.self, OneWay.self, Patron1.self)
     let member = try #require(cluster.world.nodes[2].memberName)
     #expect(try doctor(0).contains(Regex("\n\(member) \\S+ cannot read version 2 of 'patron', which is stored by")))
-    try await cluster.instances[0].collection(OneWay.self).insert(
+    try await cluster.instances[0].keyspace.records(OneWay.self).insert(
       OneWay(migrating: Patron1(id: 1, email: "", name: "")))
     cluster.advance(by: .seconds(2))
     for number in 0..<3 {
@@ -126,7 +126,7 @@ import Testing
   }
 
   @Test func `the doctor does not say SAFE until an unreadable record is repaired`() async throws {
-    try await cluster.transaction { db in
+    try await cluster.keyspace.transaction { db in
       try db.set("patron:1", #"{"id":1}"#)
       try db.set("patron:2", "text")
     }
@@ -134,14 +134,14 @@ import Testing
     #expect(
       try doctor(2).hasPrefix(
         "AT RISK: the cluster takes writes, and not every instance can read all records of 'patron'"))
-    try await cluster.instances[0].collection(Patron1.self).delete(1)
+    try await cluster.instances[0].keyspace.records(Patron1.self).delete(1)
     cluster.advance(by: .seconds(2))
     #expect(try doctor(2).hasPrefix("SAFE") && doctor(2).contains("Queries of 'patron' leave out 1 unreadable key"))
   }
 
   @Test func `a wrong final version leaves all instances ready`() async throws {
     declare(Patron1.self, Patron1.self, Patron1.self)
-    try await cluster.transaction { try $0.set("tern:version:patron", 9) }
+    try await cluster.keyspace.transaction { try $0.set("tern:version:patron", 9) }
     cluster.advance(by: .seconds(2))
     #expect(try cluster.instances.allSatisfy { try $0.health.isReady } && doctor(0).contains("cannot read version 9"))
   }

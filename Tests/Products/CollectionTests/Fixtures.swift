@@ -2,6 +2,8 @@ import Foundation
 import Logging
 import Synchronization
 import Tern
+import TernTesting
+import Testing
 
 struct Ticket: Record, Hashable {
   enum State: String, Codable, Indexable, CaseIterable { case open, pending, closed }
@@ -75,8 +77,14 @@ func failure(isolation: isolated (any Actor)? = #isolation, of body: () async th
 extension Node {
   /// Tickets 1 to `count`, of which every tenth belongs to bob.
   func fill(tickets count: Int) throws {
-    try write { db in
+    try standalone().write { db in
       for id in 1...count { try db.insert(Ticket(id: id, owner: id % 10 == 0 ? "bob" : "ada", cost: Double(id))) }
     }
+  }
+}
+
+extension SimulatedCluster {
+  func records<Value: Record>(_ type: Value.Type, on name: String) throws -> TernRecords<Value> {
+    try #require(instances.first { $0.name == name }).keyspace.records(type)
   }
 }

@@ -21,20 +21,20 @@ import Testing
     try await office.clerks.expire(1, in: .seconds(3600))
     #expect(try office.load("id,pay\n1,5", options: "--existing update") == "ok")
     let ada = Clerk(id: 1, fullName: "Ada", note: "first", pay: 5, badge: Self.badge, isActive: false)
-    #expect(try office.clerks.get(1) == ada && office.node.pttl("clerk:1") > 0)
+    #expect(try await office.clerks.get(1) == ada && office.node.standalone().pttl("clerk:1") > 0)
     #expect(office.warnings == [] && office.counts == [1, 1, 0])
 
     #expect(try office.load("id,full_name,note\n2,Bo,\n3,Cy,x", options: "--existing update") == "ok")
-    #expect(try office.clerks.all().dropFirst().map(\.note) == [nil, "x"])
+    #expect(try await office.clerks.all().dropFirst().map(\.note) == [nil, "x"])
     #expect(office.warnings == ["line 2: note: an empty cell has cleared the stored value"])
     #expect(office.counts == [2, 1, 0])
     #expect(try office.load("id,pay\n9,5", options: "--existing update").contains("fullName"))
   }
 
-  @Test func `a row finds its record by a unique field`() throws {
+  @Test func `a row finds its record by a unique field`() async throws {
     let options = "--existing update --match badge"
     #expect(try office.load("badge,full_name\n\(Self.badge),Ada L.\n\(UUID()),Cy", options: options) == "ok")
-    let clerks = try office.clerks.all().map { "\($0.id) \($0.fullName) \($0.note ?? "")" }
+    let clerks = try await office.clerks.all().map { "\($0.id) \($0.fullName) \($0.note ?? "")" }
     #expect(clerks == ["1 Ada L. first", "2 Bob second", "3 Cy "])
     #expect(try office.load("id,badge\n2,\(Self.badge)", options: options).contains("but matches 'clerk:1'"))
     #expect(try office.load("id,badge,full_name\n2,\(UUID()),x", options: options).contains("clerk:2"))
@@ -78,11 +78,11 @@ import Testing
     #expect(try office.load(rows + "z,\(lastCell)", options: laterOptions).contains("now read differently"))
   }
 
-  @Test func `an import continues with an option that only a later row needs`() throws {
+  @Test func `an import continues with an option that only a later row needs`() async throws {
     let file = "full_name,hired_at\n" + String(repeating: "n,2026-01-02\n", count: 600) + "z,01/02/2026"
     #expect(try office.load(file).hasPrefix("line 602"))
     #expect(try office.load(file, options: "--dates dmy") == "ok")
-    #expect(try office.clerks.count() == 603)
+    #expect(try await office.clerks.count() == 603)
   }
 
   @Test func `a corrected first row does not silently add the stored rows again`() throws {
@@ -145,24 +145,24 @@ import Testing
     #expect(office.warnings.allSatisfy { $0.hasPrefix("line 2: \(warning ?? "")") }, "\(office.warnings)")
   }
 
-  @Test func `a column's notation applies to its earlier rows, and mongoexport's wrappers are read`() throws {
+  @Test func `a column's notation applies to its earlier rows, and mongoexport's wrappers are read`() async throws {
     #expect(try office.load("full_name,pay,hired_at\na,1.234,01/02/2026\nb,\"12,5\",13/02/2026") == "ok")
     let line = #"{"_id":{"$numberLong":"9"},"full_name":{"$oid":"65f1"},"hired_at":{"$date":{"$numberLong":"1000"}}}"#
     #expect(try office.load(line) == "ok")
-    let clerks = try office.clerks.all().dropFirst(2)
+    let clerks = try await office.clerks.all().dropFirst(2)
     #expect(clerks.map(\.pay) == [1234, 12.5, nil] && clerks.last?.id == 9 && clerks.last?.fullName == "65f1")
     #expect(clerks.map { $0.hiredAt?.timeIntervalSince1970 } == [1_769_904_000, 1_770_940_800, 1])
   }
 
   @Test(arguments: [0, 600])
   func `an import answers for its own references, and can be repeated`(rowCount: Int) throws {
-    try office.node.set("clerk:3", #"{"id":3,"fullName":"old","boss":99}"#)
+    try office.node.standalone().set("clerk:3", #"{"id":3,"fullName":"old","boss":99}"#)
     let others = (0..<rowCount).map { "\($0 + 100),n,\(rowCount + 99)\n" }.joined()
     let outcome = try office.load("id,full_name,boss\n4,a,5\n5,b,98\n" + others)
     #expect(outcome.hasPrefix("line 3: 'clerk:5' refers to 'clerk:98'") && !outcome.contains("clerk:3"), "\(outcome)")
     let options = rowCount == 0 ? "" : "--restart --existing replace"
     #expect(try office.load("id,full_name,boss\n4,a,5\n5,b,4\n" + others, options: options) == "ok")
-    #expect(try office.node.keys(pattern: "__tern:once:import:*") == [])
+    #expect(try office.node.standalone().keys(pattern: "__tern:once:import:*") == [])
   }
 
   @Test func `the tool keeps a far too long row from the program, unless that column is ignored`() throws {
@@ -208,7 +208,7 @@ import Testing
     options.timeZone = "+10:00"
     options.onWarning = { text in warnings.texts.withLock { $0.append(text) } }
     try await office.clerks.importJSONLines(lines(), options: options)
-    let ada = try #require(try await office.clerks.get(1, .leader))
+    let ada = try #require(try await office.clerks.get(1))
     #expect(ada.fullName == "Ada" && ada.note == "new" && ada.pay == 1234)
     #expect(ada.hiredAt?.timeIntervalSince1970 == 1_769_904_000)
     let texts = warnings.texts.withLock { $0 }

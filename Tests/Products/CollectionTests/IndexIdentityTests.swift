@@ -64,36 +64,38 @@ private enum New {
   {
     let node = try runningNode()
     defer { node.stop() }
-    let posts = node.collection(Old.Post.self)
-    try node.write { db in for id in 1...5 { try db.insert(Old.Post(id: id)) } }
-    func rest<Value: Record>(_ old: KeyPath<Old.Post, some Indexable>, _ new: KeyPath<Value, some Indexable>) throws
-      -> Int?
+    let posts = node.keyspace.records(Old.Post.self)
+    try node.standalone().write { db in for id in 1...5 { try db.insert(Old.Post(id: id)) } }
+    func rest<Value: Record>(_ old: KeyPath<Old.Post, some Indexable>, _ new: KeyPath<Value, some Indexable>)
+      async throws -> Int?
     {
-      let cursor = try posts.order(by: old, direction).page(2).next
-      do { return try node.collection(Value.self).order(by: new, direction).page(9, after: cursor).count } catch let
+      let cursor = try await posts.order(by: old, direction).page(2).next
+      do {
+        return try await node.keyspace.records(Value.self).order(by: new, direction).page(9, after: cursor).count
+      } catch let
         error as TernError
         where error.code == .invalidQuery
       { return nil }
     }
-    #expect(try rest(\.level, \New.Post.level) == nil)
-    #expect(try rest(\.maybe, \New.Post.maybe) == nil)
-    #expect(try rest(\.key, \New.Post.lowerKey) == nil)
-    #expect(try rest(\.likes, \New.Post.views) == nil)
-    #expect(try rest(\.score, \New.Post.score) == nil)
-    #expect(try rest(\.rank, \New.Post.rank) == nil)
-    #expect(try rest(\.price, \New.PostInCents.price) == nil)
-    #expect(try rest(\.key, \New.PostInCents.key) == nil)
-    #expect(try rest(\.key, \New.Post.key) == 3)
-    #expect(try rest(\.likes, \New.Post.likes) == 3)
-    #expect(try rest(\.color, \New.Post.color) == 3)
-    #expect(try rest(\.name.folded, \New.PostInCents.name.folded) == 3)
+    #expect(try await rest(\.level, \New.Post.level) == nil)
+    #expect(try await rest(\.maybe, \New.Post.maybe) == nil)
+    #expect(try await rest(\.key, \New.Post.lowerKey) == nil)
+    #expect(try await rest(\.likes, \New.Post.views) == nil)
+    #expect(try await rest(\.score, \New.Post.score) == nil)
+    #expect(try await rest(\.rank, \New.Post.rank) == nil)
+    #expect(try await rest(\.price, \New.PostInCents.price) == nil)
+    #expect(try await rest(\.key, \New.PostInCents.key) == nil)
+    #expect(try await rest(\.key, \New.Post.key) == 3)
+    #expect(try await rest(\.likes, \New.Post.likes) == 3)
+    #expect(try await rest(\.color, \New.Post.color) == 3)
+    #expect(try await rest(\.name.folded, \New.PostInCents.name.folded) == 3)
 
     // Earlier releases write no seal, and take one for a part of the sort key, as this release does with a damaged one.
     let query = posts.order(by: \.likes, direction)
-    let cursor = try #require(try query.page(2).next)
+    let cursor = try #require(try await query.page(2).next)
     for count in [CursorSeal.byteCount, 1] {
-      let page = try query.page(2, after: RecordCursor(bytes: cursor.bytes.dropLast(count)))
-      #expect(try page.map(\.id) == query.page(2, after: cursor).map(\.id) && page.next != nil)
+      let page = try await query.page(2, after: RecordCursor(bytes: cursor.bytes.dropLast(count)))
+      #expect(try await page.map(\.id) == query.page(2, after: cursor).map(\.id) && page.next != nil)
     }
   }
 

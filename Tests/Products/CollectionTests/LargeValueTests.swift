@@ -30,20 +30,26 @@ import Testing
   {
     let cluster = SimulatedCluster(seed: 1, instances: 3)
     let instance = try #require(cluster.instances.first { $0.isLeader == isLeader })
-    _ = try await instance.leader().update(Key<String>("own")) { $0 = "short" }
+    _ = try await instance.keyspace.update(Key<String>("own")) { $0 = "short" }
     try cluster.running(instance.name).memoryBytes = 8 << 20
     cluster.advance(by: .milliseconds(200))
     let large = String(repeating: "x", count: 1_100_000)
     let calls: [() async throws -> Void] = [
-      { _ = try instance.leader().run(.command("SET", "k", large)) },
-      { _ = try await instance.leader().update(Key<String>("own")) { $0 = large } },
-      { try await instance.transaction { try $0.set("k", large) } },
-      { try await instance.transaction { _ = try $0.append("k", large) } },
-      { try await instance.transaction { _ = try $0.rpush("k", elements: ["a", large]) } },
-      { try await instance.transaction { _ = try $0.execute(KeyspaceRequest("SETNX").value("k").value(large)) } },
-      { try await instance.transaction { for i in 0..<11 { try $0.set("k\(i)", String(large.prefix(100_000))) } } },
+      { _ = try await instance.keyspace.run(.command("SET", "k", large)) },
+      { _ = try await instance.keyspace.update(Key<String>("own")) { $0 = large } },
+      { try await instance.keyspace.transaction { try $0.set("k", large) } },
+      { try await instance.keyspace.transaction { _ = try $0.append("k", large) } },
+      { try await instance.keyspace.transaction { _ = try $0.rpush("k", elements: ["a", large]) } },
+      {
+        try await instance.keyspace.transaction { _ = try $0.execute(KeyspaceRequest("SETNX").value("k").value(large)) }
+      },
+      {
+        try await instance.keyspace.transaction {
+          for i in 0..<11 { try $0.set("k\(i)", String(large.prefix(100_000))) }
+        }
+      },
     ]
     for call in calls { #expect(await failure { try await call() }.hasPrefix("refused: OOM a request of at least 11")) }
-    #expect(try await instance.leader().update(Key<String>("own")) { $0?.append("er") } == "shorter")
+    #expect(try await instance.keyspace.update(Key<String>("own")) { $0?.append("er") } == "shorter")
   }
 }

@@ -194,7 +194,7 @@ private final class Bench {
     let (isLocked, mayUnlock) = (DispatchSemaphore(value: 0), DispatchSemaphore(value: 0))
     func block(until signal: DispatchSemaphore) { signal.wait() }
     Thread.detachNewThread {
-      try? node.write { _ in
+      try? node.standalone().write { _ in
         isLocked.signal()
         mayUnlock.wait()
       }
@@ -207,7 +207,7 @@ private final class Bench {
       while !node.commands.commits.withQueue({ $0.hasRunningCalls }) { usleep(1000) }
       usleep(80_000)
     }
-    let hasMoved = try await node.transaction(within: .seconds(60)) { _ in
+    let hasMoved = try await node.keyspace.with(timeLimit: .seconds(60)).transaction { _ in
       MainActor.preconditionIsolated()
       return withUnsafeCurrentTask { $0?.unownedTaskExecutor != nil }
     }

@@ -35,13 +35,14 @@ private struct Visitor: Record, Equatable {
     let leader = try #require(cluster.instances.first { $0.isLeader })
     let other = try #require(cluster.instances.first { !$0.isLeader })
     let (books, loans, visitors) = (
-      leader.collection(Book.self), leader.collection(Loan.self), leader.collection(Visitor.self)
+      leader.keyspace.records(Book.self).with(consistency: .local), leader.keyspace.records(Loan.self),
+      leader.keyspace.records(Visitor.self).with(consistency: .local)
     )
-    let (shelves, loose) = (other.collection(Shelf.self), other.collection(LooseBook.self))
+    let (shelves, loose) = (other.keyspace.records(Shelf.self), other.keyspace.records(LooseBook.self))
     // A process that has never met the referring type sends a DEL.
     func deleteShelf() async throws {
       if sendsPlainDelete {
-        _ = try other.leader().runWithPosition(.command("DEL", "shelf:a"))
+        _ = try await other.keyspace.run(.command("DEL", "shelf:a"))
       } else {
         try await shelves.delete("a")
       }
@@ -49,7 +50,7 @@ private struct Visitor: Record, Equatable {
     #expect(
       await failure { try await loose.insert(LooseBook(id: 1, shelf: "a")) }.hasPrefix(
         "reference: REFERENCE 'book:1' refers to"))
-    try await other.transaction { db in
+    try await other.keyspace.transaction { db in
       for id in ["a", "b"] { try db.insert(Shelf(id: id)) }
       for id in 1...3 { try db.insert(LooseBook(id: id, shelf: id < 3 ? "a" : "b")) }
     }
@@ -60,10 +61,13 @@ private struct Visitor: Record, Equatable {
     #expect(
       await failure { try await deleteShelf() }
         == "reference: REFERENCE 'book:2' cannot be removed, because 'loan:1' refers to it")
-    #expect(try await shelves.count(.leader) == 2 && books.count() == 3 && visitors.get(1)?.reads == 1)
+    #expect(try await shelves.count() == 2)
+    #expect(try await books.count() == 3)
+    #expect(try await visitors.get(1)?.reads == 1)
     try await loans.delete(1)
     try await deleteShelf()
-    #expect(try loose.all().map(\.id) == [3] && visitors.all() == [Visitor(id: 1, reads: nil, likes: 3)])
+    #expect(try await loose.with(consistency: .local).all().map(\.id) == [3])
+    #expect(try await visitors.all() == [Visitor(id: 1, reads: nil, likes: 3)])
     // Expiry breaks a reference, which does not block other updates.
     try await shelves.expire("b", in: .milliseconds(1))
     cluster.run(for: .seconds(1))
@@ -72,16 +76,18 @@ private struct Visitor: Record, Equatable {
 
   @Test func `setNull clears each reference, and keeps the lifetime and unknown fields`() async throws {
     let cluster = SimulatedCluster(seed: 2, instances: 3)
-    for instance in cluster.instances { _ = (instance.collection(Book.self), instance.collection(Visitor.self)) }
     for instance in cluster.instances {
-      try await instance.transaction { db in
+      _ = (instance.keyspace.records(Book.self), instance.keyspace.records(Visitor.self))
+    }
+    for instance in cluster.instances {
+      try await instance.keyspace.transaction { db in
         try db.insert(Shelf(id: "a"))
         for id in 1...2 { try db.insert(Book(id: id, shelf: "a")) }
         try db.set("visitor:1", #"{"id":1,"likes":2,"name":"Ada","reads":1}"#, expiresIn: .seconds(1000))
       }
-      try await instance.collection(Shelf.self).delete("a")
-      #expect(try cluster.read { try $0.get("visitor:1", as: String.self) } == #"{"id":1,"name":"Ada"}"#)
-      #expect(try cluster.read { $0.lifetime(of: "visitor:1") } != .unlimited)
+      try await instance.keyspace.records(Shelf.self).delete("a")
+      #expect(try cluster.readAndWait { try $0.get("visitor:1", as: String.self) } == #"{"id":1,"name":"Ada"}"#)
+      #expect(try cluster.readAndWait { $0.lifetime(of: "visitor:1") } != .unlimited)
     }
   }
 
@@ -97,13 +103,14 @@ private struct Visitor: Record, Equatable {
     }
     let node = try runningNode()
     defer { node.stop() }
-    let (shelves, signs) = (node.collection(Shelf.self), node.collection(Sign.self))
+    let (shelves, signs) = (node.keyspace.records(Shelf.self), node.keyspace.records(Sign.self))
     try await shelves.insert(Shelf(id: "a"))
     for id in 1...2 { try await signs.insert(Sign(id: id, shelf: "a")) }
-    try await node.transaction { _ = try? $0.delete(Shelf.self, id: "a") }
-    #expect(try signs.all().map(\.shelf) == ["a", "a"] && shelves.count() == 1)
+    try await node.keyspace.transaction { _ = try? $0.delete(Shelf.self, id: "a") }
+    #expect(try await signs.all().map(\.shelf) == ["a", "a"])
+    #expect(try await shelves.count() == 1)
     #expect(
-      await failure { _ = try node.collection(Label.self).count() }.hasSuffix(
+      await failure { _ = try await node.keyspace.records(Label.self).count() }.hasSuffix(
         "for its shelf, which is not an optional `var`"))
   }
 }

@@ -14,10 +14,10 @@ import Testing
   private func goesBackInTime(_ seats: (old: Int, new: Int?), isPlanted: Bool = false) async throws -> Bool {
     let cluster = SimulatedCluster(seed: 1, instances: 3)
     for name in cluster.nodeNames { try cluster.setLag(.zero, of: name) }
-    try await cluster.collection(Slip.self).insert(Slip(id: 1, seat: seats.old))
+    try await cluster.keyspace.records(Slip.self).insert(Slip(id: 1, seat: seats.old))
     let holders = try cluster.awaitReadLeases()
     func count(on holder: SimulatedInstance) async throws -> Int {
-      try await holder.read(.leader) { try $0.count(of: Slip.where(\.seat == 1)) }
+      try await holder.keyspace.read { try $0.count(of: Slip.where(\.seat == 1)) }
     }
     let before = try await count(on: holders[0])
     let engine = try #require(cluster.running(holders[0].name).core).engine

@@ -44,30 +44,33 @@ private struct Site: Record {
     let node = try runningNode(Node.Configuration(port: 0))
     defer { node.stop() }
     let (accounts, taggings, votes) = (
-      node.collection(Tagger.self), node.collection(Tagging.self), node.collection(Vote.self)
+      node.keyspace.records(Tagger.self), node.keyspace.records(Tagging.self), node.keyspace.records(Vote.self)
     )
     try await accounts.insert(Tagger(id: "a,b"))
     #expect(try await taggings.insertIfAbsent(Tagging(account: "a,b", tag: "e\u{301}", weight: 1)))
     #expect(try await !taggings.insertIfAbsent(Tagging(account: "a,b", tag: "é", weight: 2)))
     let id = PairID("a,b", "é")
-    #expect(try taggings.get(id)?.weight == 1)
+    #expect(try await taggings.get(id)?.weight == 1)
     let vote = Vote(id: PairID(id, 5))
-    #expect(try node.write { db in try [db.insertIfAbsent(vote), db.insertIfAbsent(vote)] } == [true, false])
+    #expect(
+      try node.standalone().write { db in try [db.insertIfAbsent(vote), db.insertIfAbsent(vote)] } == [true, false])
     #expect(await failure { try await taggings.insertIfAbsent(Tagging(account: "c", tag: "")) }.hasPrefix("reference"))
     #expect(
-      await failure { _ = try taggings.where(\.id > PairID("a", "")).count() }.contains("cannot compare the PairID"))
+      await failure { _ = try await taggings.where(\.id > PairID("a", "")).count() }.contains(
+        "cannot compare the PairID"))
     let long = Tagging(account: "a,b", tag: String(repeating: "x", count: 246))
     #expect(await failure { try await taggings.insertIfAbsent(long) }.hasPrefix("notEncodable"))
     let client = try TestClient(port: try #require(node.port))
     #expect(try client.command("RECORDS", "COUNT", "tagging", "id", "=", "a~1b,é").integerValue == 1)
     try await accounts.delete("a,b")
-    #expect(try taggings.count() == 0 && votes.count() == 0)
+    #expect(try await taggings.count() == 0)
+    #expect(try await votes.count() == 0)
   }
 
   @Test func `a duplicate names its index on every member`() async throws {
     let trio = try await VirtualTrio()
     _ = try await trio.leader()
-    let all = trio.all.map { $0.collection(Site.self) }
+    let all = trio.all.map { $0.keyspace.records(Site.self) }
     let address = URL(string: "https://example.com/a")
     try await all[0].insert(Site(id: 1, email: "a", address: address, slot: 1))
     let relative = URL(string: "a", relativeTo: URL(string: "https://example.com/"))
@@ -76,13 +79,13 @@ private struct Site: Record {
       Site(id: 2, email: "b", slot: 1),
     ]
     for (node, sites) in zip(trio.all, all) {
-      #expect(try await sites.where(\.address == address).count(.leader) == 1)
+      #expect(try await sites.where(\.address == address).count() == 1)
       #expect(try await !sites.insertIfAbsent(rivals[0]))
       #expect(await failure { try await sites.insertIfAbsent(rivals[1]) }.hasPrefix("duplicate"))
       for (number, rival) in rivals.enumerated() {
         let direct = try await #require(throws: TernError.self) { try await sites.insert(rival) }
         let inClosure = try await #require(throws: TernError.self) {
-          try await node.transaction { try $0.insert(rival) }
+          try await node.keyspace.transaction { try $0.insert(rival) }
         }
         for error in [direct, inClosure] {
           let answers = [

@@ -12,11 +12,11 @@ import Testing
   @Test func `a consumer that does not read gets the latest result and the net changes`() async throws {
     let node: Node = try runningNode()
     defer { node.stop() }
-    let tickets: RecordCollection<Ticket> = node.collection(Ticket.self)
+    let tickets: TernRecords<Ticket> = node.keyspace.records(Ticket.self)
     try node.fill(tickets: 3)
     var updates: LiveQuery<Ticket>.AsyncIterator = tickets.where(\.state == .open).observe().makeAsyncIterator()
     #expect(try await updates.next()?.inserted.map(\.id) == [1, 2, 3])
-    try node.write { db in
+    try node.standalone().write { db in
       for id in 10..<2500 { try db.insert(Ticket(id: id)) }
       for id in 11..<2500 { try db.delete(Ticket.self, id: id) }
     }
@@ -33,10 +33,10 @@ import Testing
   func `a write wakes only the watches of its ranges`(prefix: String) async throws {
     let node: Node = try runningNode()
     defer { node.stop() }
-    let tickets: RecordCollection<Ticket> = node.collection(Ticket.self)
+    let tickets: TernRecords<Ticket> = node.keyspace.records(Ticket.self)
     let (all, watches) = (FootprintListeners(), (0..<200).map { _ in FootprintListener() })
     node.host.withCore { $0.program.snapshots.changes.observer = all.note }
-    try node.read { db in
+    try node.standalone().read { db in
       let view: IndexView = try tickets.schema.indexes(in: db)
       for (i, watch) in watches.enumerated() {
         let query: RecordQuery<Ticket> = Ticket.where(
@@ -66,7 +66,7 @@ import Testing
   @Test func `it ends with its task or its node, and leaves no watch behind`() async throws {
     let node: Node = try runningNode()
     defer { node.stop() }
-    let tickets: RecordCollection<Ticket> = node.collection(Ticket.self)
+    let tickets: TernRecords<Ticket> = node.keyspace.records(Ticket.self)
     func isWatched() throws -> Bool { try node.peek { _ in !node.reads.context.listeners.isEmpty } }
     func observe() -> Task<Void, any Error> { Task { for try await _ in tickets.where(.all).observe() {} } }
     let cancelled: Task<Void, any Error> = observe()
@@ -80,24 +80,23 @@ import Testing
     try await ended.value
   }
 
-  @available(*, deprecated)
   @Test func `a write that a failover undoes is never delivered`() async throws {
     let cluster: SimulatedCluster = SimulatedCluster(seed: 1, clients: 0, durability: .quorum, storage: .always)
     #expect(cluster.run(for: .seconds(20), untilSettled: true))
     let leader: String = try #require(cluster.leader)
-    let tickets: RecordCollection<Ticket> = try cluster.collection(Ticket.self, on: leader)
+    let tickets: TernRecords<Ticket> = try cluster.records(Ticket.self, on: leader).with(consistency: .local)
     try await tickets.insert(Ticket(id: 1))
     var updates: LiveQuery<Ticket>.AsyncIterator = tickets.where(.all).observe().makeAsyncIterator()
     #expect(try await updates.next()?.map(\.id) == [1])
     try cluster.isolate(leader)
-    try cluster.write { try $0.insert(Ticket(id: 2)) }
-    #expect(try tickets.count() == 2)
+    try cluster.writeUncommitted { try $0.insert(Ticket(id: 2)) }
+    #expect(try await tickets.count() == 2)
     // The others elect a leader while the query waits for the commit.
     let start: Duration = cluster.elapsed
     let isDelivered = Mutex(false)
     let repair: Task<Void, any Error> = Task {
       try await waitUntil("virtual time") { cluster.elapsed > start + .seconds(10) }
-      try cluster.write(durability: .quorum) { try $0.insert(Ticket(id: 3)) }
+      try cluster.writeAndWait { try $0.insert(Ticket(id: 3)) }
       cluster.heal()
       // The query may have used up its own 15 seconds, and its next result also needs time to be committed.
       try await waitUntil("the update") {

@@ -17,7 +17,7 @@ import Testing
   private typealias Updates = LiveQuery<Ticket>.AsyncIterator
 
   /// All have the same call site.
-  private func observe(_ owner: String, in tickets: RecordCollection<Ticket>) -> Updates {
+  private func observe(_ owner: String, in tickets: TernRecords<Ticket>) -> Updates {
     tickets.where(\.owner == owner).order(by: \.id).observe().makeAsyncIterator()
   }
 
@@ -28,7 +28,7 @@ import Testing
   @Test func `equal queries run once for all of their consumers`() async throws {
     let node = try runningNode(.init(port: 0))
     defer { node.stop() }
-    let tickets = node.collection(Ticket.self)
+    let tickets = node.keyspace.records(Ticket.self)
     let client = try TestClient(port: try #require(node.port))
     func runs() throws -> Int64 {
       let places = try client.command("RECORDS", "CALLS")["places"]?.elements ?? []
@@ -63,7 +63,7 @@ import Testing
   @Test func `consumers of one query each get the present result, and their own differences`() async throws {
     let node = try runningNode()
     defer { node.stop() }
-    let tickets = node.collection(Ticket.self)
+    let tickets = node.keyspace.records(Ticket.self)
     var (quick, slow, other) = (observe("eve", in: tickets), observe("eve", in: tickets), observe("bob", in: tickets))
     try await tickets.insert(Ticket(id: 1, owner: "eve"))
     #expect(try await [ids(quick.next()), ids(slow.next())] == [[[1], [1], [], []], [[1], [1], [], []]])
@@ -82,7 +82,7 @@ import Testing
   func `consumers that come and are cancelled do not keep the others from the last result`(seed: UInt64) async throws {
     let node = try runningNode()
     defer { node.stop() }
-    let tickets = node.collection(Ticket.self)
+    let tickets = node.keyspace.records(Ticket.self)
     var random = SplitMix64(seed: seed)
     func consumer() -> Task<Set<Int>, any Error> {
       Task {
@@ -108,7 +108,7 @@ import Testing
 
   @Test func `all consumers of one query end when the node stops`() async throws {
     let node = try runningNode()
-    let tickets = node.collection(Ticket.self)
+    let tickets = node.keyspace.records(Ticket.self)
     let begun = Counter()
     try await withThrowingTaskGroup(of: Void.self) { group in
       for _ in 0..<20 {
@@ -132,12 +132,12 @@ import Testing
     let expensiveCount = 30 * max(2, ProcessorCount.current())
     let firstResults = Counter()
     let runs = Counter()
-    var cheap = node.observe { db in (try db.get("cheap", as: Int.self), runs.value) }.makeAsyncIterator()
+    var cheap = node.keyspace.observe { db in (try db.get("cheap", as: Int.self), runs.value) }.makeAsyncIterator()
     _ = try await cheap.next()
     try await withThrowingTaskGroup(of: Void.self) { group in
       for _ in 0..<expensiveCount {
         group.addTask {
-          let results = node.observe { db in
+          let results = node.keyspace.observe { db in
             runs.increment()
             // Stands for a query without an index.
             let end = ContinuousClock.now + .milliseconds(30)
@@ -150,12 +150,12 @@ import Testing
       try await waitUntil("no first results") { firstResults.value == expensiveCount }
       // A first run loads metadata, and on a slow machine would make the cheap observer count as expensive.
       for value in 2...12 {
-        try node.set("cheap", value)
+        try node.standalone().set("cheap", value)
         _ = try await cheap.next()
       }
-      try node.set("expensive", 1)
+      try node.standalone().set("expensive", 1)
       try await waitUntil("no second run") { runs.value > expensiveCount + 2 }
-      try node.set("cheap", 1)
+      try node.standalone().set("cheap", 1)
       let runsAtWrite = runs.value
       let runsAtResult = try #require(try await cheap.next()).1
       #expect(runsAtResult - runsAtWrite < expensiveCount / 2)

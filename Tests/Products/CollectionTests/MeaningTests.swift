@@ -94,48 +94,51 @@ private struct ReadAccount: CustomCommand {
   @Test func `an enum sorts by its own order, or the query throws`() async throws {
     let node = try runningNode()
     defer { node.stop() }
-    let parcels = node.collection(Parcel.self)
+    let parcels = node.keyspace.records(Parcel.self)
     for (id, priority) in Priority.allCases.enumerated() {
       try await parcels.insert(
         Parcel(id: id, priority: priority, size: id == 0 ? .small : .large, postage: Cents(rawValue: -id)))
     }
-    #expect(try parcels.where(\.priority >= .high).all().map(\.priority) == [.high, .urgent])
-    #expect(try parcels.order(by: \.priority, .descending).all().map(\.id) == [3, 2, 1, 0])
-    #expect(try parcels.where(\.postage < Cents(rawValue: -1)).all().map(\.id) == [3, 2])
-    #expect(try parcels.where(\.size != .small).count() == 3)
+    #expect(try await parcels.where(\.priority >= .high).all().map(\.priority) == [.high, .urgent])
+    #expect(try await parcels.order(by: \.priority, .descending).all().map(\.id) == [3, 2, 1, 0])
+    #expect(try await parcels.where(\.postage < Cents(rawValue: -1)).all().map(\.id) == [3, 2])
+    #expect(try await parcels.where(\.size != .small).count() == 3)
     for text in [
-      await failure { _ = try parcels.where(\.id > 0 && !(\.size > .small)).count() },
-      await failure { _ = try parcels.order(by: \.size).first() },
+      await failure { _ = try await parcels.where(\.id > 0 && !(\.size > .small)).count() },
+      await failure { _ = try await parcels.order(by: \.size).first() },
     ] {
       #expect(
         text.hasPrefix("invalidQuery: Size has small < large, but is indexed by its raw values: make it CaseIterable"))
     }
   }
 
-  @Test(arguments: testSeeds(1...1)) func `decimals compare as numbers`(seed: UInt64) throws {
+  @Test(arguments: testSeeds(1...1)) func `decimals compare as numbers`(seed: UInt64) async throws {
     let node = try runningNode()
     defer { node.stop() }
-    let parcels = node.collection(Parcel.self)
+    let parcels = node.keyspace.records(Parcel.self)
     var random = SplitMix64(seed: seed)
     let prices = (0..<200).map { _ in Self.decimal(&random) }
-    try node.write { db in for (id, price) in prices.enumerated() { try db.insert(Parcel(id: id, price: price)) } }
-    #expect(try parcels.order(by: \.price).all().map(\.price) == prices.sorted())
+    try node.standalone().write { db in
+      for (id, price) in prices.enumerated() { try db.insert(Parcel(id: id, price: price)) }
+    }
+    #expect(try await parcels.order(by: \.price).all().map(\.price) == prices.sorted())
     for price in prices.prefix(20) + [0] {
-      #expect(try parcels.where(\.price == price).count() == prices.count { $0 == price })
-      #expect(try parcels.where(\.price < price).count() == prices.count { $0 < price })
+      #expect(try await parcels.where(\.price == price).count() == prices.count { $0 == price })
+      #expect(try await parcels.where(\.price < price).count() == prices.count { $0 < price })
     }
   }
 
   @Test func `equal strings are equal in indexes, also if they are long`() async throws {
     let node = try runningNode()
     defer { node.stop() }
-    let accounts = node.collection(Account.self)
+    let accounts = node.keyspace.records(Account.self)
     let (composed, decomposed, long) = ("caf\u{E9}", "cafe\u{301}", String(repeating: "x", count: 3000))
     try await accounts.insert(Account(id: decomposed, email: decomposed))
     #expect(await failure { try await accounts.insert(Account(id: "b", email: composed)) }.hasPrefix("duplicate"))
-    #expect(
-      try accounts.where(\.email == composed).count() == 1 && accounts.where(.hasPrefix(\.email, "cafe")).count() == 0)
-    #expect(try node.read { $0.exists("account:" + composed) } && accounts.where(\.id == decomposed).count() == 1)
+    #expect(try await accounts.where(\.email == composed).count() == 1)
+    #expect(try await accounts.where(.hasPrefix(\.email, "cafe")).count() == 0)
+    #expect(try node.standalone().read { $0.exists("account:" + composed) })
+    #expect(try await accounts.where(\.id == decomposed).count() == 1)
     for ending in ["1", "2"] { try await accounts.insert(Account(id: ending, email: long + ending)) }
     #expect(await failure { try await accounts.insert(Account(id: "3", email: long + "2")) }.hasPrefix("duplicate"))
   }
@@ -143,17 +146,18 @@ private struct ReadAccount: CustomCommand {
   @Test func `two types do not share a collection by accident`() async throws {
     let node = try runningNode()
     defer { node.stop() }
-    try await node.collection(Chat.Message.self).insert(Chat.Message(id: 1))
-    let mails = node.collection(Mail.Message.self)
+    try await node.keyspace.records(Chat.Message.self).insert(Chat.Message(id: 1))
+    let mails = node.keyspace.records(Mail.Message.self)
     for text in [
-      await failure { try await mails.upsert(Mail.Message(id: 1)) }, await failure { _ = try mails.get(1) },
-      await failure { _ = try mails.count() }, await failure { try await mails.delete(1) },
+      await failure { try await mails.upsert(Mail.Message(id: 1)) }, await failure { _ = try await mails.get(1) },
+      await failure { _ = try await mails.count() }, await failure { try await mails.delete(1) },
     ] {
       #expect(
         text.hasPrefix("configuration") && text.contains("Mail.Message and ")
           && text.contains("Chat.Message would share"))
     }
-    #expect(try node.collection(Archive.Message.self).count() == 1 && node.collection(Chat.Message.self).count() == 1)
+    #expect(try await node.keyspace.records(Archive.Message.self).count() == 1)
+    #expect(try await node.keyspace.records(Chat.Message.self).count() == 1)
   }
 
   @Test func `a field whose error is caught is left out`() throws {
@@ -165,7 +169,7 @@ private struct ReadAccount: CustomCommand {
   ) async throws {
     let trio = try await VirtualTrio()
     _ = try await trio.leader()
-    for node in trio.all { node.register(EchoArguments.self, EchoPrices.self, ReadAccount.self) }
+    for node in trio.all { node.keyspace.register(EchoArguments.self, EchoPrices.self, ReadAccount.self) }
     var random = SplitMix64(seed: seed)
     func pick<Value>(_ values: Value...) -> Value { values[Int.random(in: values.indices, using: &random)] }
     func date() -> Date {
@@ -188,25 +192,27 @@ private struct ReadAccount: CustomCommand {
         priority: pick(.low, .urgent), id: UUID(), span: .nanoseconds(Int64(truncatingIfNeeded: random.next())),
         parts: parts)
       for node in trio.all {
-        #expect(try await node.leader.run(EchoArguments(value)) == value)
+        #expect(try await node.keyspace.run(EchoArguments(value)) == value)
         #expect(
-          try await node.leader.run(EchoPrices(prices: [value.price, value.discount])) == [value.price, value.discount])
+          try await node.keyspace.run(EchoPrices(prices: [value.price, value.discount])) == [
+            value.price, value.discount,
+          ])
       }
     }
-    try await trio.all[0].leader.set("account:new", #"{"id":"new","tern:version":2}"#)
-    try await trio.all[0].leader.set("account:bad", "{}")
+    try await trio.all[0].keyspace.set("account:new", #"{"id":"new","tern:version":2}"#)
+    try await trio.all[0].keyspace.set("account:bad", "{}")
     for node in trio.all {
-      #expect(await failure { try await node.leader.run(ReadAccount(id: "new")) }.hasPrefix("newerVersion"))
-      #expect(await failure { try await node.leader.run(ReadAccount(id: "bad")) }.hasPrefix("notConvertible"))
+      #expect(await failure { try await node.keyspace.run(ReadAccount(id: "new")) }.hasPrefix("newerVersion"))
+      #expect(await failure { try await node.keyspace.run(ReadAccount(id: "bad")) }.hasPrefix("notConvertible"))
     }
     await trio.stopAll()
   }
 
-  @Test func `stored records with equal ids are listed as problems`() throws {
+  @Test func `stored records with equal ids are listed as problems`() async throws {
     let node = try runningNode()
     defer { node.stop() }
-    let accounts = node.collection(PlainAccount.self)
-    for id in ["z\u{E9}", "ze\u{301}", "ye\u{301}"] { try node.set("account:" + id, #"{"id":"\#(id)"}"#) }
-    #expect(try accounts.problems().map(\.code) == [.duplicate, .duplicate])
+    let accounts = node.keyspace.records(PlainAccount.self)
+    for id in ["z\u{E9}", "ze\u{301}", "ye\u{301}"] { try node.standalone().set("account:" + id, #"{"id":"\#(id)"}"#) }
+    #expect(try await accounts.problems().map(\.code) == [.duplicate, .duplicate])
   }
 }

@@ -24,7 +24,7 @@ private let days: Duration = .seconds(3 * 86_400)
     followers = cluster.instances.filter { !$0.isLeader }
   }
 
-  var count: Int { get throws { try cluster.read { try $0.get("count", as: Int.self) } ?? 0 } }
+  var count: Int { get throws { try cluster.readAndWait { try $0.get("count", as: Int.self) } ?? 0 } }
 
   func moveClocks(by step: Duration) throws {
     for name in cluster.nodeNames { try cluster.moveClock(of: name, by: step) }
@@ -44,11 +44,11 @@ private let days: Duration = .seconds(3 * 86_400)
   }
 
   func bump(_ instance: SimulatedInstance) async throws -> Int {
-    try await instance.transaction { try $0.increment("count") }
+    try await instance.keyspace.transaction { try $0.increment("count") }
   }
 
   func deleteReceipts() throws {
-    try cluster.write { db in for key in try db.keys(pattern: "__tern:commit:*") { _ = db.delete(key) } }
+    try cluster.writeUncommitted { db in for key in try db.keys(pattern: "__tern:commit:*") { _ = db.delete(key) } }
   }
 }
 
@@ -70,7 +70,7 @@ private let days: Duration = .seconds(3 * 86_400)
     for number in 1...8 {
       let follower = try #require(scene.cluster.instances.first { !$0.isLeader })
       if number % 4 == 0 { scene.cluster.crashPrimary() } else { scene.cluster.crashBeforeNextAcknowledgement() }
-      guard try await follower.leader().increment("count") == number else { return false }
+      guard try await follower.keyspace.increment("count") == number else { return false }
       scene.cluster.restartAll()
       scene.cluster.run(for: .seconds(30), untilSettled: true)
     }
@@ -88,7 +88,7 @@ private let days: Duration = .seconds(3 * 86_400)
   @Test(arguments: [false, true]) func `the log answers for a receipt that was removed`(flushes: Bool) async throws {
     let scene = try Scene()
     let result = try await scene.loseAnswer(of: scene.bump) {
-      if flushes { try scene.cluster.write { $0.removeAll() } } else { try scene.deleteReceipts() }
+      if flushes { try scene.cluster.writeUncommitted { $0.removeAll() } } else { try scene.deleteReceipts() }
     }
     #expect(try result == "1" && scene.count == (flushes ? 0 : 1))
   }
@@ -107,7 +107,7 @@ private let days: Duration = .seconds(3 * 86_400)
   @Test func `a flush before a write leaves no doubt about it`() async throws {
     let scene = try Scene()
     _ = try await scene.bump(scene.followers[0])
-    try await scene.leader.transaction { $0.removeAll() }
+    try await scene.leader.keyspace.transaction { $0.removeAll() }
     scene.cluster.advance(by: .milliseconds(100))
     scene.cluster.crashPrimary()
     #expect(try await scene.bump(scene.followers[0]) == 1)
@@ -117,13 +117,13 @@ private let days: Duration = .seconds(3 * 86_400)
     let node = try runningNode(Node.Configuration(port: 0))
     defer { node.stop() }
     var sweeper = ReceiptSweeper(cursor: 0)
-    for key in ["__tern:commit:idle", "__tern:once:other"] { try node.set(key, "7 x") }
+    for key in ["__tern:commit:idle", "__tern:once:other"] { try node.standalone().set(key, "7 x") }
     for (time, count) in [(0, 3), (ReceiptSweeper.safeMilliseconds * 11 / 10, 3), (1_800_000, 2)] {
-      try node.set("__tern:commit:busy", "\(time) x")
-      try node.write { sweeper.step(in: $0, now: time) }
-      #expect(try node.read { $0.count } == count)
+      try node.standalone().set("__tern:commit:busy", "\(time) x")
+      try node.standalone().write { sweeper.step(in: $0, now: time) }
+      #expect(try node.standalone().read { $0.count } == count)
     }
-    #expect(try !node.exists("__tern:commit:idle"))
+    #expect(try !node.standalone().exists("__tern:commit:idle"))
   }
 
   @Test(arguments: [false, true]) func `a missing receipt is proof only until the sweeper may have come`(isLate: Bool)
@@ -154,15 +154,15 @@ private let days: Duration = .seconds(3 * 86_400)
   {
     let scene = try Scene()
     func pay(_ id: String, on instance: SimulatedInstance) async throws {
-      try await instance.transaction(once: id, rememberedFor: .seconds(6)) { try $0.increment("count") }
+      try await instance.keyspace.transaction(once: id, rememberedFor: .seconds(6)) { try $0.increment("count") }
     }
     try await pay("a", on: scene.followers[0])
-    try scene.followers[0].leader().run(Bump(), once: "b", rememberedFor: .seconds(6))
+    try await scene.followers[0].keyspace.run(Bump(), once: "b", rememberedFor: .seconds(6))
     try steps.forEach(scene.moveClocks)
     for instance in scene.cluster.instances {
       #expect(await failure { try await pay("a", on: instance) }.hasPrefix("outcomeUnknown"))
       #expect(
-        await failure { try instance.leader().run(Bump(), once: "b", rememberedFor: .seconds(6)) }.hasPrefix(
+        await failure { try await instance.keyspace.run(Bump(), once: "b", rememberedFor: .seconds(6)) }.hasPrefix(
           "outcomeUnknown"))
     }
     try await pay("new", on: scene.followers[0])
@@ -179,8 +179,7 @@ private let days: Duration = .seconds(3 * 86_400)
     let batch = try ForwardedBatch(
       Bump(), once: OnceRecord("a", lifetime: .seconds(3600), words: []), scene.cluster.commands)
     let result = try await scene.loseAnswer {
-      try await $0.leader().commit(CommandWrite(batch, options: $0.leader().commitOptions))
-        .replies.first?.get().integer ?? 0
+      try await $0.keyspace.commit(batch).replies.first?.get().integer ?? 0
     } fault: {
       try scene.moveClocks(by: step)
     }
@@ -198,14 +197,15 @@ private let days: Duration = .seconds(3 * 86_400)
       scene.cluster.advance(by: .seconds(3))
     }
     if wasAlwaysAhead { try setClocksAhead() }
-    try await scene.leader.transaction(once: "a") { try $0.increment("count") }
+    try await scene.leader.keyspace.transaction(once: "a") { try $0.increment("count") }
     if !wasAlwaysAhead { try setClocksAhead() }
     try scene.cluster.crash(scene.leader.name)
     scene.cluster.advance(by: .seconds(10))
     for follower in scene.followers {
       #expect(
-        await failure { _ = try await follower.transaction(once: "a") { try $0.increment("count") } }.hasPrefix(
-          "outcomeUnknown"))
+        await failure { _ = try await follower.keyspace.transaction(once: "a") { try $0.increment("count") } }
+          .hasPrefix(
+            "outcomeUnknown"))
     }
     #expect(try scene.count == 1)
   }
@@ -216,11 +216,11 @@ private let days: Duration = .seconds(3 * 86_400)
     let scene = try Scene()
     let caller = onLeader ? scene.leader : scene.followers[0]
     try scene.cluster.moveClock(of: caller.name, by: .zero - days)
-    try await caller.transaction(once: "a") { try $0.increment("count") }
+    try await caller.keyspace.transaction(once: "a") { try $0.increment("count") }
     scene.cluster.advance(by: .seconds(2))
     try scene.cluster.crash(caller.name)
     scene.cluster.advance(by: .seconds(10))
-    let repeated = try? await scene.followers[1].transaction(once: "a") { try $0.increment("count") }
+    let repeated = try? await scene.followers[1].keyspace.transaction(once: "a") { try $0.increment("count") }
     #expect(repeated == (onLeader ? nil : 1))
     #expect(try scene.count == 1)
   }

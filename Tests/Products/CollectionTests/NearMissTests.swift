@@ -14,7 +14,9 @@ extension Idle { func run(_ db: borrowing Writer) -> Bool { true } }
   private func insertTwice<Value: Mailed>(_ type: Value.Type) async throws -> String {
     let node = try runningNode()
     defer { node.stop() }
-    return await failure { for id in 1...2 { try await node.collection(type).insert(Value(id: id, email: "same")) } }
+    return await failure {
+      for id in 1...2 { try await node.keyspace.records(type).insert(Value(id: id, email: "same")) }
+    }
   }
 
   @Test func `indexes work without brackets, as an optional, and nested`() async throws {
@@ -85,7 +87,10 @@ extension Idle { func run(_ db: borrowing Writer) -> Bool { true } }
     let log = LogLines()
     let node = try Node(logger: log.logger)
     for _ in 0..<2 {
-      _ = (node.collection(Page.self), Services(node).jobs(Send.self), node.register(Take.self, Give.self))
+      _ = (
+        node.keyspace.records(Page.self), Services(node.keyspace).jobs(Send.self),
+        node.keyspace.register(Take.self, Give.self)
+      )
     }
     let names = log.containing("because").map { $0.prefix { $0 != " " } }.joined(separator: " ")
     #expect(
@@ -114,7 +119,7 @@ extension Idle { func run(_ db: borrowing Writer) -> Bool { true } }
     }
     let log = LogLines()
     let node = try Node(logger: log.logger)
-    _ = (node.collection(Page.self), Services(node).jobs(Send.self), node.register(Take.self))
+    _ = (node.keyspace.records(Page.self), Services(node.keyspace).jobs(Send.self), node.keyspace.register(Take.self))
     let names = log.containing("because").map { $0.prefix { $0 != "(" } }.joined(separator: " ")
     #expect(names == "Page.collectionName Page.isEvictable Send.queue Send.retries Send.limit Take.name Take.keys")
     #expect(Send.limit() == 2 && Take().keys() == ["stock"])
@@ -132,8 +137,11 @@ extension Idle { func run(_ db: borrowing Writer) -> Bool { true } }
     let log = LogLines()
     let node = try runningNode(log: log)
     defer { node.stop() }
-    _ = (Services(node).jobs(Search.self), node.register(Play.self, Show.self), node.collection(Ticket.self))
-    try await node.collection(Album.self).insert(Album())
+    _ = (
+      Services(node.keyspace).jobs(Search.self), node.keyspace.register(Play.self, Show.self),
+      node.keyspace.records(Ticket.self)
+    )
+    try await node.keyspace.records(Album.self).insert(Album())
     #expect(log.containing("because") == [])
   }
 }

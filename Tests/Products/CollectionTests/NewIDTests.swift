@@ -39,7 +39,7 @@ private struct TakeSlip: CustomCommand {
     random = SplitMix64(seed: seed)
     cluster.register(TakeSlip.self)
     for instance in cluster.instances {
-      _ = instance.collection(Slip.self)
+      _ = instance.keyspace.records(Slip.self)
       try cluster.setLag(.zero, of: instance.name)
     }
     try cluster.awaitReadLeases()

@@ -20,25 +20,25 @@ private struct Jotting: Record {
 
 @Suite struct OlderCursorTests {
   /// Commit 929bcfcd wrote records of this form, and returned these cursors after pages of two.
-  @Test func `cursors of format 4 continue over its records`() throws {
+  @Test func `cursors of format 4 continue over its records`() async throws {
     let node = try runningNode()
     defer { node.stop() }
-    let notes = node.collection(Jotting.self)
+    let notes = node.keyspace.records(Jotting.self)
     for id in 1...5 {
       let level = id > 3 ? "high" : "low"
-      try node.set(
+      try node.standalone().set(
         "note:\(id)",
         #"{"day":"1970-01-01T00:00:0\#(id)Z","id":\#(id),"level":"\#(level)","likes":\#(id),"name":"N\#(id)"}"#)
     }
-    func rest(_ query: RecordSelection<Jotting>, _ cursor: String) throws -> [Int] {
-      try query.page(9, after: RecordCursor(cursor)).map(\.id)
+    func rest(_ query: TernSelection<Jotting>, _ cursor: String) async throws -> [Int] {
+      try await query.page(9, after: RecordCursor(cursor)).map(\.id)
     }
-    #expect(try rest(notes.where(.all), "055d8102") == [3, 4, 5])
-    #expect(try rest(notes.where(\.name > "A"), "107f4e32008102") == [3, 4, 5])
-    #expect(try rest(notes.order(by: \.level), "c86b01806c6f77008102") == [3, 4, 5])
-    #expect(try rest(notes.order(by: \.day, .descending), "0709c1cd27e43e0000007efb") == [3, 2, 1])
-    #expect(try rest(notes.order(by: \.likes), "f5a581028102") == [3, 4, 5])
-    #expect(try rest(notes.order(by: \.key), "f5a56e32008102") == [3, 4, 5])
-    #expect(try rest(notes.order(by: \.name.folded), "eb4e6e32008102") == [3, 4, 5])
+    #expect(try await rest(notes.where(.all), "055d8102") == [3, 4, 5])
+    #expect(try await rest(notes.where(\.name > "A"), "107f4e32008102") == [3, 4, 5])
+    #expect(try await rest(notes.order(by: \.level), "c86b01806c6f77008102") == [3, 4, 5])
+    #expect(try await rest(notes.order(by: \.day, .descending), "0709c1cd27e43e0000007efb") == [3, 2, 1])
+    #expect(try await rest(notes.order(by: \.likes), "f5a581028102") == [3, 4, 5])
+    #expect(try await rest(notes.order(by: \.key), "f5a56e32008102") == [3, 4, 5])
+    #expect(try await rest(notes.order(by: \.name.folded), "eb4e6e32008102") == [3, 4, 5])
   }
 }

@@ -38,35 +38,35 @@ private struct Hold: Record {
     var random = SplitMix64(seed: seed)
     let cluster = SimulatedCluster(seed: seed, instances: 3)
     cluster.commandLimit = .seconds(3)
-    for instance in cluster.instances { _ = instance.collection(Hold.self) }
+    for instance in cluster.instances { _ = instance.keyspace.records(Hold.self) }
     let leader = try #require(cluster.instances.first { $0.isLeader })
     let follower = try #require(cluster.instances.filter { !$0.isLeader }.randomElement(using: &random))
     for name in cluster.nodeNames { try cluster.setLag(.milliseconds(name == follower.name ? 150 : 0), of: name) }
 
     var errors: [String] = []
     for (id, use) in Self.uses.shuffled(using: &random).enumerated() {
-      try leader.write { db in
+      try leader.writeUncommitted { db in
         try db.insert(Hold(id: id, owner: "ada"), expiresIn: .seconds(1))
         _ = try db.hset("seats", field: "\(id)", value: "ada")
         _ = try db.hpexpire("seats", milliseconds: 1000, fields: ["\(id)"])
       }
       let timeLeft = Int.random(in: 1...30, using: &random)
-      cluster.advance(by: .milliseconds(try leader.pttl("hold:\(id)") - timeLeft))
+      cluster.advance(by: .milliseconds(try leader.readLocally { try $0.pttl("hold:\(id)") } - timeLeft))
       let lifetime: Duration? = Bool.random(using: &random) ? .seconds(3600) : nil
-      try leader.write { db in
+      try leader.writeUncommitted { db in
         #expect(try db.expire(Hold.self, id: id, in: lifetime))
         _ = try db.hpersist("seats", fields: ["\(id)"])
       }
       cluster.advance(by: .milliseconds(Int.random(in: 60...140, using: &random)))
       do {
-        try await follower.transaction { try use(id, $0) }
+        try await follower.keyspace.transaction { try use(id, $0) }
       } catch {
         errors.append("\(error)")
       }
     }
 
     cluster.advance(by: .seconds(1))
-    let holdCount = try follower.read { try $0.count(of: Hold.where(\.owner == "ada")) }
+    let holdCount = try follower.readLocally { try $0.count(of: Hold.where(\.owner == "ada")) }
     let losses = holdCount == Self.uses.count ? [] : ["the follower has \(holdCount) holds"]
     return cluster.world.ledger.violations + errors + losses + cluster.disagreements
   }

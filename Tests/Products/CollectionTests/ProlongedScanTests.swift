@@ -41,8 +41,8 @@ import Testing
   func `a follower with a read lease finds a key whose lifetime was removed in time`(scan: Scan) async throws {
     for name in cluster.nodeNames { try cluster.setLag(.zero, of: name) }
     let leader = try #require(cluster.instances.first { $0.isLeader })
-    try await cluster.leader().ftCreate(indexName: "seats", prefix: ["seat:"], schema: [.text("owner")])
-    try leader.write { db in
+    try await cluster.keyspace.ftCreate(indexName: "seats", prefix: ["seat:"], schema: [.text("owner")])
+    try leader.writeUncommitted { db in
       _ = try db.command("HSET", "seat:1", "owner", "ada")
       _ = try db.command("RPUSH", "ids", 1)
     }
@@ -55,10 +55,10 @@ import Testing
     try beginWrite(on: leader) { _ = try $0.command("PERSIST", "seat:1") }
     cluster.advance(by: .milliseconds(25))
     try #require(follower.holdsReadLease)
-    let isFoundLocally = try await follower.read(.local) { try scan.findsKey(in: $0) }
+    let isFoundLocally = try await follower.keyspace.with(consistency: .local).read { try scan.findsKey(in: $0) }
     try #require(!isFoundLocally, "the write has arrived too early for this test")
 
-    let isFound = try await follower.read(.leader) { try scan.findsKey(in: $0) }
+    let isFound = try await follower.keyspace.read { try scan.findsKey(in: $0) }
     #expect(isFound)
   }
 }

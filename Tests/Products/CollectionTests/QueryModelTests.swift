@@ -17,16 +17,16 @@ import VirtualClock
     let clock: VirtualClock = VirtualClock()
     let node: Node = try clock.startNode()
     defer { node.stop() }
-    _ = node.collection(Ticket.self)
+    _ = node.keyspace.records(Ticket.self)
     var random: RandomTickets = RandomTickets(seed: seed)
     var snapshots: [(snapshot: Tern.Snapshot, tickets: [Ticket])] = []
     for round in 0..<40 {
       for _ in 0..<6 { try random.transaction(on: node) }
       // Outside of a transaction, a script is undone without a savepoint.
-      for _ in 0..<3 { _ = try node.write { db in try? random.change(db) } }
+      for _ in 0..<3 { _ = try node.standalone().write { db in try? random.change(db) } }
       if round % 3 == 0 { try await clock.sleep(for: .milliseconds(random.below(90))) }
       if round % 8 == 0 {
-        let snapshot: Tern.Snapshot = try node.snapshot()
+        let snapshot: Tern.Snapshot = try await node.keyspace.with(consistency: .local).snapshot()
         snapshots.append((snapshot, try snapshot.read(RandomTickets.scan)))
       }
       if round == 20 {
@@ -36,7 +36,7 @@ import VirtualClock
         }
       }
       // The queries come first, as the scan removes expired keys.
-      try node.read { db in
+      try node.standalone().read { db in
         let count: Int = try db.count(of: Ticket.where(\.state == .open).skippingUnreadable())
         let tickets: [Ticket] = try RandomTickets.scan(db)
         #expect(count == tickets.count { $0.state == .open })
@@ -46,7 +46,7 @@ import VirtualClock
     while let (snapshot, tickets) = snapshots.popLast() {
       try snapshot.read { try random.compare(tickets, $0, queries: 5) }
     }
-    try node.write { db in _ = try db.command("FLUSHALL") }
+    try node.standalone().write { db in _ = try db.command("FLUSHALL") }
     try await clock.wait(for: "all memory but the indexes' root") { node.host.withCore { $0.engine.usedBytes } < 240 }
   }
 
@@ -59,7 +59,7 @@ import VirtualClock
     var random: RandomTickets = RandomTickets(seed: seed)
     var observers: [Observer] = []
     for name in cluster.nodeNames {
-      let tickets: RecordCollection<Ticket> = try cluster.collection(Ticket.self, on: name)
+      let tickets: TernRecords<Ticket> = try cluster.records(Ticket.self, on: name).with(consistency: .local)
       for limit in [nil, nil, 1, 5] { observers.append(Observer(tickets, random.query(), limit: limit)) }
     }
     for round in 0..<10 {
@@ -83,7 +83,7 @@ import VirtualClock
       }
       // Until all lifetimes are over.
       cluster.advance(by: .seconds(1))
-      let tickets: [Ticket] = try cluster.read(RandomTickets.scan)
+      let tickets: [Ticket] = try cluster.readAndWait(RandomTickets.scan)
       for i in observers.indices { try await observers[i].reach(tickets) }
     }
   }
@@ -91,26 +91,27 @@ import VirtualClock
   @Test(arguments: testSeeds(1...2))
   func `values that are longer than an index entry are found and sorted`(seed: UInt64) async throws {
     let cluster = SimulatedCluster(seed: seed, nodes: 1, sentinels: 0, clients: 0)
-    let tickets = cluster.collection(Ticket.self)
+    let tickets = cluster.keyspace.records(Ticket.self).with(consistency: .local)
     var random = RandomTickets(seed: seed, ids: 0...20, texts: RandomTickets.longTexts)
     var observers = (1...4).map { Observer(tickets, random.query(), limit: $0) }
     for _ in 0..<6 {
-      try cluster.write { db in for _ in 0..<8 { try db.upsert(random.ticket()) } }
-      let all = try cluster.read(RandomTickets.scan)
-      try cluster.read { try random.compare(all, $0, queries: 12) }
+      try cluster.writeUncommitted { db in for _ in 0..<8 { try db.upsert(random.ticket()) } }
+      let all = try cluster.readAndWait(RandomTickets.scan)
+      try cluster.readAndWait { try random.compare(all, $0, queries: 12) }
       for i in observers.indices { try await observers[i].reach(all) }
       let expected = all.sorted { ($0.owner, $0.opened, $0.id) > ($1.owner, $1.opened, $1.id) }.map(\.id)
       let query = tickets.order(by: \.owner, .descending).order(by: \.opened, .descending)
-      var pages = [try query.page(1)]
-      while let next = pages.last?.next { pages.append(try query.page(1, after: next)) }
-      #expect(try pages.joined().map(\.id) == expected && !query.explain(limit: 1).sorts)
+      var pages = [try await query.page(1)]
+      while let next = pages.last?.next { pages.append(try await query.page(1, after: next)) }
+      #expect(pages.joined().map(\.id) == expected)
+      #expect(try await !query.explain(limit: 1).sorts)
     }
   }
 
   @Test(arguments: testSeeds(1...2))
   func `live queries follow every change`(seed: UInt64) async throws {
     let cluster: SimulatedCluster = SimulatedCluster(seed: seed, nodes: 1, sentinels: 0, clients: 0)
-    let tickets: RecordCollection<Ticket> = cluster.collection(Ticket.self)
+    let tickets: TernRecords<Ticket> = cluster.keyspace.records(Ticket.self).with(consistency: .local)
     var random: RandomTickets = RandomTickets(seed: seed, ids: 0...25)
     var observers: [Observer] = (0..<24).map {
       Observer(tickets, random.query(), limit: $0 % 2 == 0 ? nil : 1 + $0 % 4)
@@ -118,7 +119,7 @@ import VirtualClock
     for _ in 0..<50 {
       for _ in 0...random.below(2) { try random.transaction(on: cluster) }
       cluster.advance(by: .milliseconds(600))
-      let tickets: [Ticket] = try cluster.read(RandomTickets.scan)
+      let tickets: [Ticket] = try cluster.readAndWait(RandomTickets.scan)
       for i in observers.indices where random.below(4) > 0 { try await observers[i].reach(tickets) }
     }
   }
@@ -131,9 +132,9 @@ private struct Observer {
   private var updates: LiveQuery<Ticket>.AsyncIterator
   private var shown: [Ticket]?
 
-  init(_ tickets: RecordCollection<Ticket>, _ query: RandomTickets.Query, limit: Int?) {
+  init(_ tickets: TernRecords<Ticket>, _ query: RandomTickets.Query, limit: Int?) {
     (self.query, self.limit) = (query, query.precedes == nil ? nil : limit)
-    updates = RecordSelection(collection: tickets, query: query.query).observe(limit: self.limit).makeAsyncIterator()
+    updates = TernSelection(collection: tickets, query: query.query).observe(limit: self.limit).makeAsyncIterator()
   }
 
   /// Takes one update, if the result differs from the scan's. A missed change never ends.

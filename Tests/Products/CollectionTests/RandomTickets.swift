@@ -1,4 +1,5 @@
 import Foundation
+import TernTesting
 import TernWire
 import Testing
 
@@ -92,16 +93,27 @@ struct RandomTickets {
     }
   }
 
-  /// A transaction of some changes. Every fourth is rolled back.
-  mutating func transaction(on store: some KeyspaceTransacting) throws {
+  mutating func transaction(on node: Node) throws {
+    try Self.ignoringRollback { try node.standalone().write { try changeSeveral($0) } }
+  }
+
+  /// It does not wait for a quorum, so a failover can undo it.
+  mutating func transaction(on cluster: SimulatedCluster) throws {
+    try Self.ignoringRollback { try cluster.writeUncommitted { try changeSeveral($0) } }
+  }
+
+  /// The changes of one transaction. Every fourth is rolled back.
+  private mutating func changeSeveral(_ db: borrowing Writer) throws {
+    for _ in 0...below(6) { try change(db) }
+    if below(4) == 0 {
+      try compare(Self.scan(db.reader), db.reader, queries: 1)
+      throw Undo()
+    }
+  }
+
+  private static func ignoringRollback(_ transaction: () throws -> Void) throws {
     do {
-      try store.write { db in
-        for _ in 0...below(6) { try change(db) }
-        if below(4) == 0 {
-          try compare(Self.scan(db.reader), db.reader, queries: 1)
-          throw Undo()
-        }
-      }
+      try transaction()
     } catch is Undo {
     } catch let error as TernError where error.isOutcomeUnknown || error.message.contains("the transaction is undone") {
     }

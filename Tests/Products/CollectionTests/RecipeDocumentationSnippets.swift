@@ -79,7 +79,7 @@ import Testing
     let node: Node = try runningNode()
     defer { node.stop() }
     let store = node.keyspace
-    try node.set("invoice:999", "{}")
+    try node.standalone().set("invoice:999", "{}")
     let invoices = store.records(Invoice.self)
     await #expect(throws: TernError.self) { try await invoices.count() }
     for problem in try await invoices.problems() { print(problem) }

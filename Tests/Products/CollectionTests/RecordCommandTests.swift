@@ -46,9 +46,9 @@ private final class Inspector {
     node = try runningNode(Node.Configuration(port: 0))
     client = try TestClient(port: try #require(node.port))
     for (key, value) in stored { try client.command("SET", key, value) }
-    _ = try await node.collection(Ticket.self).skippingUnreadable().count(.local)
-    _ = try await node.collection(Parcel.self).skippingUnreadable().count(.local)
-    _ = try await node.collection(Depot.self).count(.local)
+    _ = try await node.keyspace.records(Ticket.self).skippingUnreadable().count()
+    _ = try await node.keyspace.records(Parcel.self).skippingUnreadable().count()
+    _ = try await node.keyspace.records(Depot.self).count()
   }
 
   deinit { node.stop() }
@@ -78,7 +78,7 @@ extension RESPValue {
   @Test func `conditions take text, cases, dates and nil as people write them`() async throws {
     let inspector = try await Inspector()
     let march = Date(timeIntervalSince1970: 1_740_787_200)
-    try inspector.node.write { db in
+    try inspector.node.standalone().write { db in
       try db.insert(Ticket(id: 1, owner: "ada", opened: march - 0.5, tags: ["a", "b"]))
       try db.insert(Ticket(id: 2, owner: "ada", state: .closed, opened: march, tags: ["b"], assignee: "nil"))
       try db.insert(Ticket(id: 3, owner: "nil", opened: march + 45000, assignee: "bob"))
@@ -113,7 +113,7 @@ extension RESPValue {
       names.joined(separator: " ")
         == "id email.folded size code price weight limit isPaid depot attempts priority isHeavy")
     let code = UUID()
-    try inspector.node.write { db in
+    try inspector.node.standalone().write { db in
       try db.insert(Depot(id: "köln"))
       try db.insert(Parcel(id: 1, limit: .max - 1, attempts: 5))
       try db.insert(
@@ -164,9 +164,9 @@ extension RESPValue {
     try inspector.node.fill(tickets: 50)
     let query: String = "ticket owner = bob SORTBY opened DESC LIMIT 3"
     let first: RESPValue = try inspector.ask("RECORDS FIND " + query)
-    let selection: RecordSelection<Ticket> = inspector.node.collection(Ticket.self).where(\.owner == "bob").order(
+    let selection: TernSelection<Ticket> = inspector.node.keyspace.records(Ticket.self).where(\.owner == "bob").order(
       by: \.opened, .descending)
-    let cursor: String = try #require(try selection.page(3).next).description
+    let cursor: String = try #require(try await selection.page(3).next).description
     #expect(first.ids == ["50", "40", "30"] && first["next"]?.text == cursor)
     try inspector.ask("DEL ticket:30 ticket:40")
     let last: RESPValue = try inspector.ask("RECORDS FIND \(query) AFTER \(cursor)")

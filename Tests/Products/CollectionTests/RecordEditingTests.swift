@@ -48,7 +48,10 @@ private struct Kitchen {
   let client: TestClient
 
   init(_ node: Node) throws {
-    _ = (node.collection(Cook.self), node.collection(Dish.self), node.collection(Bill.self), node.collection(Tip.self))
+    _ = (
+      node.keyspace.records(Cook.self), node.keyspace.records(Dish.self), node.keyspace.records(Bill.self),
+      node.keyspace.records(Tip.self)
+    )
     client = try TestClient(port: try #require(node.port))
   }
 
@@ -122,7 +125,7 @@ private struct Kitchen {
       "PERSIST cook:1": "1",
     ])
     #expect(try kitchen.say("RECORDS UPDATE cook 1 {'id':2,'mail':'b'}").contains("cannot change the id"))
-    for id in 2...4 { try node.set("cook:\(id)", "{") }
+    for id in 2...4 { try node.standalone().set("cook:\(id)", "{") }
     try kitchen.expect([
       "CONFIG SET tern-record-rules yes": "OK", "EXPIRE cook:4 1000": "1", "DEL cook:4": "1",
       "RECORDS DELETE cook 3": "1",
@@ -181,13 +184,13 @@ private struct Kitchen {
         try other.expect(["EXISTS cook:1 cook:2 cook:3 dish:7 dish:8 n": "5", "TTL cook:1": "-1"])
       }
       // The program is exempt, and an old violation does not keep a record from changing.
-      try await trio.all[number].leader.set("cook:3", twin.replacing("'", with: "\""))
+      try await trio.all[number].keyspace.set("cook:3", twin.replacing("'", with: "\""))
       try kitchen.expect([
         "SET cook:3 {'id':3,'mail':'a','mentor':3}": "OK", "DEL cook:3": "1",
         "MSET cook:1 {'id':1,'mail':'b'} cook:2 {'id':2,'mail':'a'}": "OK", "DEL cook:1 dish:7 dish:8": "3",
       ])
       try kitchen.fill()
-      #expect(try await trio.all[number].collection(Cook.self).delete(1))
+      #expect(try await trio.all[number].keyspace.records(Cook.self).delete(1))
       try kitchen.fill()
       try kitchen.expect(["CLIENT FORCE-RECORDS ON": "OK", "DEL cook:1": "1", "CLIENT FORCE-RECORDS OFF": "OK"])
       for other in kitchens {
@@ -211,7 +214,7 @@ private struct Kitchen {
     let kitchen = try Kitchen(node)
     try kitchen.fill()
     let healthy = try kitchen.say("TERN DOCTOR")
-    try node.write { db in for id in 3...1200 { try db.insert(Cook(id: id, mail: "m\(id)")) } }
+    try node.standalone().write { db in for id in 3...1200 { try db.insert(Cook(id: id, mail: "m\(id)")) } }
     try kitchen.say("MSET cook:1200 {'id':1200,'mail':'m1001'} tern:ids:cook 5 tern:ids:dish x")
     try kitchen.say("DEL cook:1")
     #expect(
@@ -255,7 +258,7 @@ private struct Kitchen {
       try kitchen.expect(["RECORDS SCAN dish \(condition)": "records dish:5000"])
     }
     try kitchen.expect(["RECORDS SCAN dish stars = many": "ERR 'many'", "RECORDS FIND dish stars = 1": "ERR 'stars'"])
-    try node.write { db in for id in 10..<1010 { try db.insert(Dish(id: id, title: "", cook: 1)) } }
+    try node.standalone().write { db in for id in 10..<1010 { try db.insert(Dish(id: id, title: "", cook: 1)) } }
     let step = try kitchen.say("RECORDS SCAN dish stars = 10").split(separator: " ")
     #expect(step.dropLast() == ["records", "examined", "1000", "next"])
     #expect(try kitchen.say("RECORDS SCAN dish stars = 10 AFTER \(step.last ?? "")").hasSuffix("} examined 3 next nil"))

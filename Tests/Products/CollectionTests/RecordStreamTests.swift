@@ -7,8 +7,8 @@ import Testing
     let node: Node = try runningNode()
     defer { node.stop() }
     try node.fill(tickets: 300)
-    let tickets: RecordCollection<Ticket> = node.collection(Ticket.self)
-    let queries: [RecordSelection<Ticket>] = [
+    let tickets: TernRecords<Ticket> = node.keyspace.records(Ticket.self)
+    let queries: [TernSelection<Ticket>] = [
       tickets.where(.all), tickets.where(\.owner == "ada").order(by: \.opened, .descending),
       tickets.order(by: \.cost, .descending),
       tickets.where(.oneOf(\.owner, ["ada", "bob"])),
@@ -19,7 +19,7 @@ import Testing
     for query in queries {
       var iterator: RecordStream<Ticket>.AsyncIterator = query.makeAsyncIterator()
       let first: Ticket? = try await iterator.next()
-      loops.append((first, iterator, try query.all()))
+      loops.append((first, iterator, try await query.all()))
     }
     try await tickets.where(\.owner == "bob").update { $0.owner = "eve" }
     try await tickets.where(\.owner == "ada").delete()
@@ -34,9 +34,9 @@ import Testing
     let node: Node = try runningNode()
     defer { node.stop() }
     try node.fill(tickets: 40)
-    try node.set("ticket:99", "{}")
-    let tickets: RecordCollection<Ticket> = node.collection(Ticket.self)
-    #expect(await failure { for try await _ in tickets.stream(.leader) {} }.contains("'ticket:99'"))
+    try node.standalone().set("ticket:99", "{}")
+    let tickets: TernRecords<Ticket> = node.keyspace.records(Ticket.self)
+    #expect(await failure { for try await _ in tickets.stream() {} }.contains("'ticket:99'"))
     #expect(try await tickets.skippingUnreadable().reduce(0) { count, _ in count + 1 } == 40)
     let export = Task { for try await _ in tickets.skippingUnreadable() { withUnsafeCurrentTask { $0?.cancel() } } }
     await #expect(throws: CancellationError.self) { try await export.value }
@@ -44,13 +44,13 @@ import Testing
 
   @MainActor @Test func `an actor imports and exports on a simulated follower`() async throws {
     let cluster = SimulatedCluster(seed: 1, instances: 3)
-    let tickets: RecordCollection<Ticket> = try #require(cluster.instances.first { !$0.isLeader }).collection(
+    let tickets: TernRecords<Ticket> = try #require(cluster.instances.first { !$0.isLeader }).keyspace.records(
       Ticket.self)
     var numbers: [Int] = []
-    try await cluster.collection(Ticket.self).insertInBatches((5...6).lazy.map { Ticket(id: $0) }) {
+    try await cluster.keyspace.records(Ticket.self).insertInBatches((5...6).lazy.map { Ticket(id: $0) }) {
       numbers.append($0.completed)
     }
-    for try await ticket in tickets.stream(.leader) { numbers.append(ticket.id) }
+    for try await ticket in tickets.stream() { numbers.append(ticket.id) }
     #expect(numbers == [2, 5, 6])
   }
 }

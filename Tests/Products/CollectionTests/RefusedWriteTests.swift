@@ -47,40 +47,42 @@ extension TestClient {
   @Test func `a record that its type cannot read back is refused on every instance`() async throws {
     let cluster = SimulatedCluster(seed: 1, instances: 3)
     for instance in cluster.instances {
-      let (lines, receipts) = (instance.collection(Line.self), instance.collection(Receipt.self))
+      let (lines, receipts) = (instance.keyspace.records(Line.self), instance.keyspace.records(Receipt.self))
       try await lines.upsert(Line(id: 1, quantity: 1))
       for text in [
         await failure { try await lines.update(1) { $0.quantity = 0 } },
         await failure { try await lines.upsert(Line(id: 1, quantity: 0)) },
         await failure { try await lines.where(.all).update { $0.quantity = 0 } },
-        await failure { try await instance.transaction { try $0.upsert(Line(id: 1, quantity: 0)) } },
+        await failure { try await instance.keyspace.transaction { try $0.upsert(Line(id: 1, quantity: 0)) } },
       ] {
         #expect(text.hasPrefix("notEncodable: the record for 'line:1' cannot be read back as Line: quantity: not"))
       }
       #expect(
         await failure { try await receipts.insert(Receipt(name: "tea")) }.contains("is read back with another id"))
-      #expect(try await lines.all(.leader).map(\.quantity) == [1] && receipts.problems() == [])
+      #expect(try await lines.all().map(\.quantity) == [1])
+      #expect(try await receipts.with(consistency: .local).problems() == [])
     }
   }
 
   @Test func `the check, the unique index and the index share one decoding`() async throws {
     let node = try runningNode()
     defer { node.stop() }
-    let lines = node.collection(Line.self)
+    let lines = node.keyspace.records(Line.self)
     try await lines.insert(Line(id: 7, quantity: 1))
     #expect(Line.decodingsOfSeven.load(ordering: .relaxed) == 1)
-    try node.set("line:7", #"{"id":7,"quantity":2}"#)
-    #expect(try lines.where(\.quantity == 2).count() == 1)
+    try node.standalone().set("line:7", #"{"id":7,"quantity":2}"#)
+    #expect(try await lines.where(\.quantity == 2).count() == 1)
   }
 
   @Test func `no command of a client leaves an unreadable record, on the leader or through a follower`() async throws {
     let trio = try await VirtualTrio(forwardsWrites: true)
     let leader = try await trio.leader()
-    let lines = trio.all.map { $0.collection(Line.self) }
+    let lines = trio.all.map { $0.keyspace.records(Line.self) }
     for number in [leader, (leader + 1) % 3] {
       try Self.writeBadly(try TestClient(port: try #require(trio.all[number].port)))
       for collection in lines {
-        #expect(try await collection.where(\.quantity == 1).count(.leader) == 1 && collection.problems() == [])
+        #expect(try await collection.where(\.quantity == 1).count() == 1)
+        #expect(try await collection.with(consistency: .local).problems() == [])
       }
     }
     await trio.stopAll()
@@ -136,7 +138,7 @@ extension TestClient {
   @Test func `forcing needs the right of an administrator, and ends with it`() throws {
     let node = try runningNode(Node.Configuration(port: 0))
     defer { node.stop() }
-    _ = node.collection(Line.self)
+    _ = node.keyspace.records(Line.self)
     let client = try TestClient(port: try #require(node.port))
     try client.expectOK("ACL", "SETUSER", "app", "on", "nopass", "~*", "+@write", "+@connection")
     for ending in ["RESET", "AUTH app any"] {
@@ -151,14 +153,16 @@ extension TestClient {
   @Test func `keys with another purpose stay writable, and a build of the indexes lets nothing pass`() throws {
     let node = try runningNode(Node.Configuration(port: 0))
     defer { node.stop() }
-    _ = (node.collection(Account.self), node.collection(Line.self))
-    try node.set("account:total", 1)
+    _ = (node.keyspace.records(Account.self), node.keyspace.records(Line.self))
+    try node.standalone().set("account:total", 1)
     let client = try TestClient(port: try #require(node.port))
     for line in ["INCR account:total", "HSET account:ada:cart pen 1", "INCR line:total"] {
       #expect(try client.say(line).hasPrefix(":"))
     }
     #expect(try client.isRefused("SET account:total {}") && client.isRefused("SET account:ada:notes {}"))
-    try node.write { db in for id in 10..<3000 { try db.set("line:\(id)", #"{"id":\#(id),"quantity":\#(id)}"#) } }
+    try node.standalone().write { db in
+      for id in 10..<3000 { try db.set("line:\(id)", #"{"id":\#(id),"quantity":\#(id)}"#) }
+    }
     try client.expectOK("SWAPDB", "0", "1")
     #expect(try client.say("SWAPDB 0 1").hasPrefix("-ERR database 1 is too large to check"))
     let lines = ["CLIENT FORCE-RECORDS ON", "SWAPDB 0 1", "CLIENT FORCE-RECORDS OFF", "SET line:2 \(Self.bad)"]

@@ -19,15 +19,15 @@ import Testing
     cluster = SimulatedCluster(seed: seed, instances: 3)
     random = SplitMix64(seed: seed)
     for instance in cluster.instances {
-      _ = instance.collection(Patron1.self)
-      instance.register(VisitPatron<Patron1>.self)
+      _ = instance.keyspace.records(Patron1.self)
+      instance.keyspace.register(VisitPatron<Patron1>.self)
     }
   }
 
   private func draw(_ count: Int) -> Int { Int.random(in: 0..<count, using: &random) }
 
   private func request<Version: Patron>(_ version: Version.Type, on instance: SimulatedInstance) async throws {
-    let collection = instance.collection(version)
+    let collection = instance.keyspace.records(version)
     guard draw(4) > 0, let (id, email) = patrons.randomElement(using: &random) else {
       emailCount += 1
       let email = "\(emailCount)@example.com"
@@ -36,10 +36,11 @@ import Testing
     }
     switch draw(5) {
     case 0: try await collection.update(id) { $0.visits += 1 }
-    case 1: _ = try await instance.transaction { db in try db.update(version, id: id) { $0.visits += 1 } }
+    case 1: _ = try await instance.keyspace.transaction { db in try db.update(version, id: id) { $0.visits += 1 } }
     case 2:
-      #expect(try instance.leader().run(VisitPatron(patron: Version(id: id, email: "", name: "")))?.name == "Ada King")
-    case 3: return #expect(try await collection.where(Version.having(email: email)).all(.leader).map { $0.id } == [id])
+      #expect(
+        try await instance.keyspace.run(VisitPatron(patron: Version(id: id, email: "", name: "")))?.name == "Ada King")
+    case 3: return #expect(try await collection.where(Version.having(email: email)).all().map { $0.id } == [id])
     default:
       return #expect(
         await failure { try await collection.upsert(Version(id: 0, email: email, name: "")) }.hasPrefix("duplicate"))
@@ -81,7 +82,7 @@ import Testing
 
   /// Checks that each write was applied once, and returns the number of records that have the old form.
   func audit() throws -> Int {
-    try cluster.read { [patrons, visits] db in
+    try cluster.readAndWait { [patrons, visits] db in
       let stored = try patrons.compactMap { try db.get(Patron2.self, id: $0.id) }
       #expect(stored.map(\.email) == patrons.map(\.email) && stored.reduce(0) { $0 + $1.visits } == visits)
       return patrons.count { (try? db.get(Patron1.self, id: $0.id)) != nil }
@@ -94,7 +95,7 @@ import Testing
       try await deploy(program)
       #expect(try audit() == patrons.count)
     }
-    let collection = cluster.instances[draw(3)].collection(Patron2.self)
+    let collection = cluster.instances[draw(3)].keyspace.records(Patron2.self)
     try await underLoad { try await collection.finalizeVersion() }
     try await crashLeader()
     #expect(try audit() < patrons.count)

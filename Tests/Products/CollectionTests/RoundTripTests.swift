@@ -31,13 +31,15 @@ private struct Zones {
     cluster.register(Raise.self)
     for instance in cluster.instances {
       try cluster.setLag(.zero, of: instance.name)
-      _ = (Services(instance), instance.collection(Note.self))
+      _ = (Services(instance.keyspace), instance.keyspace.records(Note.self))
     }
-    for (id, instance) in zip(1..., cluster.instances) { try await instance.collection(Note.self).insert(Note(id: id)) }
+    for (id, instance) in zip(1..., cluster.instances) {
+      try await instance.keyspace.records(Note.self).insert(Note(id: id))
+    }
     let holders = try cluster.awaitReadLeases()
     let leading = cluster.instances.first { $0.isLeader }
     (leader, follower, third) = (try #require(leading), holders[0], holders[1])
-    _ = try await leader.collection(Note.self).get(1, .leader)
+    _ = try await leader.keyspace.records(Note.self).get(1)
   }
 
   /// From now on, the end of the log is always uncommitted.
@@ -75,11 +77,11 @@ private struct Zones {
 }
 
 extension SimulatedInstance {
-  fileprivate var notes: RecordCollection<Note> { collection(Note.self) }
+  fileprivate var notes: TernRecords<Note> { keyspace.records(Note.self) }
   fileprivate var limiter: TernServices.RateLimiter {
-    Services(self).rateLimiter("api", .slidingWindow(1000, per: .seconds(60)))
+    Services(keyspace).rateLimiter("api", .slidingWindow(1000, per: .seconds(60)))
   }
-  fileprivate var sessions: Sessions<Int> { Services(self).sessions("web", of: Int.self) }
+  fileprivate var sessions: Sessions<Int> { Services(keyspace).sessions("web", of: Int.self) }
 }
 
 @Suite(.timeLimit(.minutes(5))) struct RoundTripTests {
@@ -88,12 +90,12 @@ extension SimulatedInstance {
   {
     let zones = try await Zones()
     let id = try await zones.leader.sessions.begin(7)
-    try await zones.leader.transaction { try $0.set("k", "v") }
+    try await zones.leader.keyspace.transaction { try $0.set("k", "v") }
     zones.keepWriting()
     let reads: KeyValuePairs<String, (SimulatedInstance) async throws -> Bool> = [
-      "get": { try await $0.notes.get(1, .leader) != nil },
-      "page": { try await $0.notes.where(\.count == 0).page(2, .leader).first != nil },
-      "closure": { try await $0.read(.leader) { try $0.get(Note.self, id: 2) != nil && $0.exists("k") } },
+      "get": { try await $0.notes.get(1) != nil },
+      "page": { try await $0.notes.where(\.count == 0).page(2).first != nil },
+      "closure": { try await $0.keyspace.read { try $0.get(Note.self, id: 2) != nil && $0.exists("k") } },
       "GET": {
         try zones.cluster.running($0.name).ask(Array("*2\r\n$3\r\nGET\r\n$1\r\nk\r\n".utf8), replies: 1)?.first?.text
           == "v"
@@ -110,7 +112,7 @@ extension SimulatedInstance {
     }
     let request = try await zones.counts(besideLimiter: isLimited) { instance in
       _ = try await (instance.limiter.take("ada"), instance.sessions.use(id))
-      for note in 1...3 { _ = try await instance.notes.get(note, .leader) }
+      for note in 1...3 { _ = try await instance.notes.get(note) }
       return nil
     }
     #expect(request == [0, 1])
@@ -128,11 +130,13 @@ extension SimulatedInstance {
     let updates = try await zones.counts { try await $0.notes.update(1) { $0.count += 1 } }
     let deletes = try await zones.counts { try await $0.notes.delete(ids.removeLast()) }
     let transactions = try await zones.counts {
-      try await $0.transaction { try $0.update(Note.self, id: 2) { $0.count += 1 } }
+      try await $0.keyspace.transaction { try $0.update(Note.self, id: 2) { $0.count += 1 } }
     }
     #expect([updates, deletes, transactions] == [[1, 2], [1, 2], [1, 2]])
     func cached(_ key: Int64, on instance: SimulatedInstance) async throws -> Int {
-      try await Services(instance).cache("c", of: Int.self, lifetime: .seconds(60)).value(for: "\(key)", tags: ["t"]) {
+      try await Services(instance.keyspace).cache("c", of: Int.self, lifetime: .seconds(60)).value(
+        for: "\(key)", tags: ["t"]
+      ) {
         1
       }
     }
@@ -140,7 +144,7 @@ extension SimulatedInstance {
     _ = try await cached(0, on: zones.third)
     let hits = try await zones.counts { try await cached(0, on: $0) }
     #expect([misses, hits] == [[2, 4], [0, 0]])
-    #expect(try zones.leader.command("KEYS", "*held*").elements?.count == 0)
+    #expect(try zones.leader.readLocally { try $0.command("KEYS", "*held*") }.elements?.count == 0)
     #expect(zones.follower.holdsReadLease)
   }
 
@@ -155,7 +159,7 @@ extension SimulatedInstance {
     }
     var runs = 0
     func transfer(on instance: SimulatedInstance) async throws {
-      try await instance.transaction { db in
+      try await instance.keyspace.transaction { db in
         runs += 1
         try db.enqueue(Letter(text: "\(try db.insert(Note.self) { Note(id: $0) }.id)"))
       }
@@ -175,10 +179,10 @@ extension SimulatedInstance {
     var seen: [[Int]] = []
     // The leader's closure runs first, so the follower's has a conflict. The insert takes the next id meanwhile.
     let rivals = MainQueue.task {
-      _ = try await zones.leader.transaction { try $0.update(Note.self, id: 1) { $0.count += 1 } }
+      _ = try await zones.leader.keyspace.transaction { try $0.update(Note.self, id: 1) { $0.count += 1 } }
     }
     let rerun = MainQueue.task {
-      try await zones.follower.transaction { db in
+      try await zones.follower.keyspace.transaction { db in
         try db.update(Note.self, id: 1) { $0.count += 1 }
         seen.append(try (0...seen.count).map { _ in try db.insert(Note.self) { Note(id: $0) }.id })
       }
@@ -212,7 +216,7 @@ extension SimulatedInstance {
     zones.cluster.deployments.firstDialect = dialect
     let note = try await zones.follower.notes.insert { id in
       if id == 4 {
-        try zones.leader.leader().run(.command("INCR", "tern:ids:note"))
+        try zones.cluster.writeAndWait { try $0.command("INCR", "tern:ids:note") }
         try zones.cluster.crash(zones.leader.name)
         zones.cluster.advance(by: .seconds(5))
       }
@@ -224,7 +228,7 @@ extension SimulatedInstance {
   @Test func `rate limits and renewals of sessions leave the leases on`() async throws {
     let zones = try await Zones()
     let all = [zones.leader, zones.follower].map {
-      ($0.limiter, Services($0).sessions("short", of: Int.self, lifetime: .seconds(1)))
+      ($0.limiter, Services($0.keyspace).sessions("short", of: Int.self, lifetime: .seconds(1)))
     }
     let id = try await all[0].1.begin(7)
     for (limiter, sessions) in (0..<8).map({ all[$0 % 2] }) {
@@ -238,14 +242,15 @@ extension SimulatedInstance {
   @Test func `a holder reads each kind of write that has returned before its commit`() async throws {
     let zones = try await Zones()
     var writes: [() async throws -> Any?] = [
-      { try zones.leader.write { try $0.increment("level") } }, { try zones.leader.incr("level") },
-      { try zones.leader.run(Raise()) },
+      { try zones.leader.writeUncommitted { try $0.increment("level") } },
+      { try zones.leader.writeUncommitted { try $0.incr("level") } },
+      { try zones.leader.writeUncommitted { try $0.run(Raise()) } },
     ]
-    for eager in [zones.leader, zones.third].map({ $0.leader(durability: .async) }) {
+    for eager in [zones.leader, zones.third].map({ $0.keyspace.with(durability: .async) }) {
       writes.append { try await eager.increment("level") }
-      writes.append { try eager.run(Raise()) }
+      writes.append { try await eager.run(Raise()) }
       writes.append { try await eager.transaction { try $0.increment("level") } }
-      writes.append { try await eager.collection(Note.self).update(1) { $0.count += 1 } }
+      writes.append { try await eager.records(Note.self).update(1) { $0.count += 1 } }
     }
     func level(in db: borrowing Reader) throws -> Int {
       try (db.get("level", as: Int.self) ?? 0) + (db.get(Note.self, id: 1)?.count ?? 0)
@@ -256,7 +261,7 @@ extension SimulatedInstance {
       try zones.cluster.setLag(.milliseconds(8), of: zones.follower.name)
       for turn in 1...2 {
         _ = try await write()
-        let found = try await zones.follower.read(.leader, level)
+        let found = try await zones.follower.keyspace.read(level)
         #expect(found == 2 * number + turn)
       }
       try zones.cluster.setLag(.zero, of: zones.follower.name)

@@ -24,15 +24,15 @@ import Testing
       return try cluster.instances[0].health.lines.joined(separator: "\n")
     }
     for instance in cluster.instances.prefix(2) {
-      _ = instance.collection(Kennel.self)
-      instance.register(Feed.self)
+      _ = instance.keyspace.records(Kennel.self)
+      instance.keyspace.register(Feed.self)
     }
     #expect(
       try diagnosis().hasPrefix("SAFE")
         && diagnosis().contains("lacks the collection 'kennel' and the command 'KENNEL.FEED'"))
-    for instance in cluster.instances.prefix(2) { _ = instance.collection(Hound.self) }
+    for instance in cluster.instances.prefix(2) { _ = instance.keyspace.records(Hound.self) }
     #expect(try diagnosis().hasPrefix("AT RISK") && diagnosis().contains("ignores references"))
-    _ = cluster.instances[2].collection(Hound.self)
+    _ = cluster.instances[2].keyspace.records(Hound.self)
     #expect(try diagnosis().hasPrefix("SAFE"))
   }
 }

@@ -29,7 +29,7 @@ private struct Missing: Error {}
     cluster.commandLimit = .seconds(120)
     writes = try await EveryWrite(cluster, seed: seed)
     random = SplitMix64(seed: seed)
-    for instance in cluster.instances { _ = instance.collection(Booking.self) }
+    for instance in cluster.instances { _ = instance.keyspace.records(Booking.self) }
   }
 
   func draw(_ count: Int) -> Int { Int.random(in: 0..<count, using: &random) }
@@ -40,7 +40,7 @@ private struct Missing: Error {}
     let id = room * Self.slots + draw(Self.slots)
     let inRoom = Booking.where(\.room == room)
     do {
-      try await instance.transaction { db in
+      try await instance.keyspace.transaction { db in
         runs += 1
         try db.increment("steps:\(task)")
         if let booking = try db.get(Booking.self, id: id) {
@@ -54,7 +54,7 @@ private struct Missing: Error {}
         }
       }
       acknowledged[task, default: 0] += 1
-      try await cluster.instances[draw(3)].transaction { [done = acknowledged[task, default: 0]] db in
+      try await cluster.instances[draw(3)].keyspace.transaction { [done = acknowledged[task, default: 0]] db in
         guard try db.get("steps:\(task)", as: Int.self) ?? 0 >= done else { throw Missing() }
       }
     } catch is Missing {
@@ -64,7 +64,7 @@ private struct Missing: Error {}
     {
       if error.isOutcomeUnknown { unknown[task, default: 0] += 1 }
     }
-    let bookings = try cluster.read { try $0.all(inRoom) }
+    let bookings = try cluster.readAndWait { try $0.all(inRoom) }
     if !(2...4).contains(bookings.count) || bookings.reduce(0, { $0 + $1.seats }) > 12 {
       violations.append("\(bookings)")
     }
@@ -75,16 +75,16 @@ private struct Missing: Error {}
     let leader = try #require(cluster.instances.first { $0.isLeader })
     let follower = try #require(cluster.instances.first { !$0.isLeader })
     let inRoom = Booking.where(\.room == 2)
-    try await follower.transaction { db in
+    try await follower.keyspace.transaction { db in
       for id in [20, 21] { try db.insert(Booking(id: id, room: 2, seats: 1)) }
     }
     try cluster.setLag(.milliseconds(200), of: follower.name)
     for (id, instance) in [(21, leader), (20, follower)] {
-      try await instance.transaction { db in
+      try await instance.keyspace.transaction { db in
         if try db.sum(\.seats, of: inRoom) == 2 { try db.update(Booking.self, id: id) { $0.seats = 11 } }
       }
     }
-    if try cluster.read({ try $0.sum(\.seats, of: inRoom) }) != 12 {
+    if try cluster.readAndWait({ try $0.sum(\.seats, of: inRoom) }) != 12 {
       violations.append("the free seats were booked twice")
     }
     try cluster.setLag(.zero, of: follower.name)
@@ -101,7 +101,7 @@ private struct Missing: Error {}
 
   /// - Parameter bookings: their share of the steps, in per cent
   func run(steps: Int, bookings: Int) async throws {
-    try await cluster.transaction { db in
+    try await cluster.keyspace.transaction { db in
       for id in [0, 1, Self.slots, Self.slots + 1] { try db.insert(Booking(id: id, room: id / Self.slots, seats: 3)) }
     }
     try await raceLaggingFollower()
@@ -116,7 +116,7 @@ private struct Missing: Error {}
     for task in tasks { try await task.value }
     for task in 0..<6 {
       let (stored, least) = (
-        try cluster.read { try $0.get("steps:\(task)", as: Int.self) } ?? 0, acknowledged[task, default: 0]
+        try cluster.readAndWait { try $0.get("steps:\(task)", as: Int.self) } ?? 0, acknowledged[task, default: 0]
       )
       if !(least...least + unknown[task, default: 0]).contains(stored) {
         violations.append("task \(task): \(stored) of \(least) steps")
@@ -124,7 +124,7 @@ private struct Missing: Error {}
     }
     try writes.conclude()
     violations += writes.violations
-    receipts = try cluster.read { try $0.command("KEYS", "__tern:commit:*").elements?.count } ?? 0
+    receipts = try cluster.readAndWait { try $0.command("KEYS", "__tern:commit:*").elements?.count } ?? 0
   }
 }
 

@@ -15,7 +15,7 @@ struct ShortcutRaces {
 
   enum Race: CaseIterable {
     case uncommittedWrite(Way), prolongedRecord(Way), leadersClockIsAhead(Way), unknownOutcome(Way)
-    case openQuestion, commandAboutNode, unconfirmedReply
+    case openQuestion, commandAboutNode, commandAfterUnknownOutcome
     case readOnIsolatedLeader, outdatedValue
     case changedCounter, undoneSkip, unleasedID
     case expiredKey, fullMemory
@@ -24,7 +24,8 @@ struct ShortcutRaces {
     static var allCases: [Race] {
       let reads: [(Way) -> Race] = [uncommittedWrite, prolongedRecord, leadersClockIsAhead, unknownOutcome]
       let others: [Race] = [
-        .openQuestion, .commandAboutNode, .unconfirmedReply, .readOnIsolatedLeader, .outdatedValue, .changedCounter,
+        .openQuestion, .commandAboutNode, .commandAfterUnknownOutcome, .readOnIsolatedLeader, .outdatedValue,
+        .changedCounter,
         .undoneSkip, .unleasedID, .expiredKey, .fullMemory, .sessionInUse, .invalidatedTag, .releasedLock,
       ]
       return reads.flatMap { Way.allCases.map($0) } + others
@@ -40,7 +41,7 @@ struct ShortcutRaces {
     let cluster = SimulatedCluster(seed: seed, instances: 3)
     self.cluster = cluster
     for name in cluster.nodeNames { try cluster.setLag(.zero, of: name) }
-    try await cluster.collection(Slip.self).insert(Slip(id: 1, seat: 1))
+    try await cluster.keyspace.records(Slip.self).insert(Slip(id: 1, seat: 1))
     leader = try #require(cluster.instances.first { $0.isLeader })
     follower = try #require(cluster.instances.first { !$0.isLeader })
     other = try #require(cluster.instances.last { !$0.isLeader })
@@ -53,8 +54,8 @@ struct ShortcutRaces {
     case .leadersClockIsAhead(let way): try await leadersClockIsAhead(way)
     case .unknownOutcome(let way): try await unknownOutcome(way)
     case .openQuestion: try await openQuestion()
-    case .commandAboutNode: try commandAboutNode()
-    case .unconfirmedReply: try await unconfirmedReply()
+    case .commandAboutNode: try await commandAboutNode()
+    case .commandAfterUnknownOutcome: try await commandAfterUnknownOutcome()
     case .readOnIsolatedLeader: try await readOnIsolatedLeader()
     case .changedCounter: try await clientTakesSkippedID(isUndone: false)
     case .undoneSkip: try await clientTakesSkippedID(isUndone: true)
@@ -69,11 +70,11 @@ struct ShortcutRaces {
   }
 
   private func seat(on instance: SimulatedInstance, by way: Way) async throws -> Int? {
-    let slips = instance.collection(Slip.self)
+    let slips = instance.keyspace.records(Slip.self)
     return switch way {
-    case .get: try await slips.get(1, .leader)?.seat
-    case .page: try await slips.order(by: \.seat).page(1, .leader).first?.seat
-    case .closure: try await instance.read(.leader) { try $0.get(Slip.self, id: 1)?.seat }
+    case .get: try await slips.get(1)?.seat
+    case .page: try await slips.order(by: \.seat).page(1).first?.seat
+    case .closure: try await instance.keyspace.read { try $0.get(Slip.self, id: 1)?.seat }
     }
   }
 
@@ -136,7 +137,7 @@ struct ShortcutRaces {
   private func unknownOutcome(_ way: Way) async throws -> Bool {
     try #require(try await seat(on: leader, by: way) == 1)
     try delayFollowers(by: .milliseconds(60))
-    let slips = leader.leader(within: .milliseconds(10)).collection(Slip.self)
+    let slips = leader.keyspace.with(timeLimit: .milliseconds(10)).records(Slip.self)
     let error = await #expect(throws: TernError.self) { try await slips.upsert(Slip(id: 1, seat: 2)) }
     try #require(error?.isOutcomeUnknown == true)
     return try await seat(on: leader, by: way) == 2
@@ -147,28 +148,30 @@ struct ShortcutRaces {
     cluster.administer(cluster.nodeNames, "CONFIG SET tern-read-leases no")
     try #require(try await seat(on: follower, by: .closure) == 1)
     try cluster.setLag(.milliseconds(100), of: follower.name)
-    let earlier = try? await follower.read(.leader, within: .milliseconds(10)) { $0.exists("any") }
+    let earlier = try? await follower.keyspace.with(timeLimit: .milliseconds(10)).read { $0.exists("any") }
     try #require(earlier == nil)
-    try await leader.collection(Slip.self).upsert(Slip(id: 1, seat: 2))
+    try await leader.keyspace.records(Slip.self).upsert(Slip(id: 1, seat: 2))
     return try await seat(on: follower, by: .closure) == 2
   }
 
   // MARK: commands for the leader
 
-  private func commandAboutNode() throws -> Bool {
+  private func commandAboutNode() async throws -> Bool {
     try cluster.awaitReadLeases()
-    let info = try? follower.leader().run(.command("INFO", "replication")).bytes?.as(String.self)
+    let info = try? await follower.keyspace.run(.command("INFO", "replication")).bytes?.as(String.self)
     return info?.contains("connected_slaves:2") == true
   }
 
-  /// A reply that has not waited for the quorum says nothing about a write that is under way.
-  private func unconfirmedReply() async throws -> Bool {
+  /// A command that reads must not hide a write that is under way, even in a copy whose writes do not wait.
+  private func commandAfterUnknownOutcome() async throws -> Bool {
     try #require(try await seat(on: leader, by: .closure) == 1)
     try delayFollowers(by: .milliseconds(60))
-    let error = #expect(throws: TernError.self) { try leader.leader(within: .milliseconds(10)).run(.incr("count")) }
+    let error = await #expect(throws: TernError.self) {
+      try await leader.keyspace.with(timeLimit: .milliseconds(10)).run(.incr("count"))
+    }
     try #require(error?.isOutcomeUnknown == true)
-    try leader.leader(durability: .async).run(.command("EXISTS", "any"))
-    return try await leader.read(.leader) { $0.exists("count") }
+    try await leader.keyspace.with(durability: .async).run(.command("EXISTS", "any"))
+    return try await leader.keyspace.read { $0.exists("count") }
   }
 
   // MARK: writes
@@ -177,7 +180,7 @@ struct ShortcutRaces {
     try cluster.isolate(leader.name)
     try beginUpsert(seat: 2)
     cluster.commandLimit = .milliseconds(100)
-    return (try? await leader.transaction { try $0.get(Slip.self, id: 1)?.seat }) != 2
+    return (try? await leader.keyspace.transaction { try $0.get(Slip.self, id: 1)?.seat }) != 2
   }
 
   /// Has the leader apply an entry with the id 3, which skips the id 2.
@@ -185,7 +188,7 @@ struct ShortcutRaces {
     struct Undo: Error {}
     let core = try #require(try cluster.running(leader.name).core)
     do {
-      try leader.write { db in
+      try leader.writeUncommitted { db in
         Referee.of(core).sequences.markUsed(IDUse(counter: "tern:ids:slip", last: 3, source: .lease(step: 3)), in: db)
         if isUndone { throw Undo() }
       }
@@ -195,10 +198,10 @@ struct ShortcutRaces {
   /// A follower has chosen the id 2. Before its entry arrives, the counter goes back to 1, and a client takes that id.
   private func clientTakesSkippedID(isUndone: Bool) async throws -> Bool {
     try cluster.awaitReadLeases()
-    let slip = try await follower.collection(Slip.self).insert { id in
+    let slip = try await follower.keyspace.records(Slip.self).insert { id in
       guard id == 2 else { return Slip(id: id) }
       try skipID(isUndone: isUndone)
-      try leader.write { db in
+      try leader.writeUncommitted { db in
         try db.set("tern:ids:slip", 1)
         try db.increment("tern:ids:slip", by: isUndone ? 2 : 1)
       }
@@ -212,23 +215,23 @@ struct ShortcutRaces {
     try cluster.setLag(.milliseconds(300), of: follower.name)
     cluster.advance(by: .seconds(1))
     try skipID()
-    return try await follower.collection(Slip.self).insert { Slip(id: $0) }.id > 3
+    return try await follower.keyspace.records(Slip.self).insert { Slip(id: $0) }.id > 3
   }
 
   /// An update begins with the value in a follower's newest snapshot, which lacks the previous update.
   private func outdatedValue() async throws -> Bool {
-    try #require(try await follower.read(.local) { try $0.get(Slip.self, id: 1) } != nil)
+    try #require(try await follower.keyspace.with(consistency: .local).read { try $0.get(Slip.self, id: 1) } != nil)
     try cluster.setLag(.milliseconds(100), of: follower.name)
-    try await leader.collection(Slip.self).update(1) { $0.seat += 1 }
-    try #require(follower.leader().newestSnapshot != nil)
-    return try await follower.collection(Slip.self).update(1) { $0.seat += 1 }?.seat == 3
+    try await leader.keyspace.records(Slip.self).update(1) { $0.seat += 1 }
+    try #require(follower.keyspace.instance?.newestSnapshot != nil)
+    return try await follower.keyspace.records(Slip.self).update(1) { $0.seat += 1 }?.seat == 3
   }
 
   // MARK: single operations
 
   /// A follower keeps an expired key until its leader removes it.
   private func expiredKey() async throws -> Bool {
-    try await leader.leader().set("key", 1, expiresIn: .milliseconds(100))
+    try await leader.keyspace.set("key", 1, expiresIn: .milliseconds(100))
     cluster.advance(by: .milliseconds(20))
     try #require(try follower.getAlone("key") == 1)
     try cluster.setLag(.milliseconds(200), of: follower.name)
@@ -244,7 +247,7 @@ struct ShortcutRaces {
   // MARK: services
 
   private func sessionInUse() async throws -> Bool {
-    let services = cluster.instances.map { Services($0) }
+    let services = cluster.instances.map { Services($0.keyspace) }
     let sessions = services[0].sessions("web", of: Int.self, lifetime: .milliseconds(500))
     let id = try await sessions.begin(1)
     cluster.advance(by: .milliseconds(300))
@@ -254,7 +257,7 @@ struct ShortcutRaces {
   }
 
   private func invalidatedTag() async throws -> Bool {
-    let prices = Services(leader).cache("prices", of: Int.self, lifetime: .seconds(3600))
+    let prices = Services(leader.keyspace).cache("prices", of: Int.self, lifetime: .seconds(3600))
     try #require(try await prices.value(for: "pen", tags: ["shop"]) { 1 } == 1)
     try await prices.invalidate(tag: "shop")
     return try await prices.value(for: "pen", tags: ["shop"]) { 2 } == 2
@@ -262,8 +265,8 @@ struct ShortcutRaces {
 
   /// A follower's own data still show the holder of a lock that is free.
   private func releasedLock() async throws -> Bool {
-    let services = Services(follower)
-    try await Services(leader).withLock("report") { _ in
+    let services = Services(follower.keyspace)
+    try await Services(leader.keyspace).withLock("report") { _ in
       cluster.advance(by: .milliseconds(20))
       try cluster.setLag(.milliseconds(100), of: follower.name)
     }

@@ -21,7 +21,6 @@ import Testing
     case .endsBeforeCommit: [.uncommittedWrite(.closure)]
     case .joinsOpenQuestion: [.openQuestion]
     case .answersAnyCommand: [.commandAboutNode]
-    case .anyReplySettles: [.unconfirmedReply]
     case .leaderReturnsUncommitted: [.readOnIsolatedLeader]
     case .ignoresChangedCounter: [.changedCounter]
     case .keepsUndoneSkips: [.undoneSkip]

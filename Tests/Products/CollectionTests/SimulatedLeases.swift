@@ -21,7 +21,10 @@ extension SimulatedCluster {
   func awaitReadLeases() throws -> [SimulatedInstance] {
     let followers = instances.filter { !$0.isLeader }
     for _ in 0..<200 where !followers.allSatisfy(\.holdsReadLease) {
-      for follower in followers { _ = try? follower.read(.leader) { $0.exists("any") } }
+      for follower in followers {
+        let host = SimulatedHost(self, name: follower.name)
+        _ = try? host.read(.leader, within: nil, target: ReadTarget(database: 0)) { $0.exists("any") }
+      }
       advance(by: .milliseconds(100))
     }
     try #require(followers.filter { !$0.holdsReadLease }.map(\.name) == [])

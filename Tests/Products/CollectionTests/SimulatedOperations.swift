@@ -6,7 +6,7 @@ import Testing
 @testable import Tern
 @testable import TernTesting
 
-/// `node.get` and `node.set` open no transaction. Here the engine decides about them as it does for a `NodeHost`.
+/// A synchronous `get` or `set` opens no transaction. Here the engine decides about it as it does for a `NodeHost`.
 extension SimulatedInstance {
   /// Reads as a thread does that finds the keyspace open to readers.
   func getAlone(_ key: String) throws -> Int? {

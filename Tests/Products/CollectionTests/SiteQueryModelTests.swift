@@ -21,11 +21,11 @@ import VirtualClock
     let clock = VirtualClock()
     let node = try clock.startNode()
     defer { node.stop() }
-    _ = (node.collection(Post.self), node.collection(Blog.Follow.self))
+    _ = (node.keyspace.records(Post.self), node.keyspace.records(Blog.Follow.self))
     node.host.withCore { $0.engine.settings.activeExpireEnabled = false }
     var (posts, follows) = ([Int: Post](), [String: Blog.Follow]())
     let expiringPercent = [10, 0, 5, 55][Int(seed % 4)]
-    try node.write { db in
+    try node.standalone().write { db in
       for i in 0..<size {
         let (post, follow, expires) = (random.post(), random.follow(), random.below(100) < expiringPercent)
         try db.upsert(post, expiresIn: expires ? .milliseconds(5) : nil)
@@ -37,7 +37,7 @@ import VirtualClock
     }
     try await clock.sleep(for: .milliseconds(10))
     let world = RandomPosts.World(posts: Array(posts.values), follows: Array(follows.values))
-    try node.read { db in
+    try node.standalone().read { db in
       let expired = try RecordSchema<Post>.shared.indexes(in: db).expiredCount
       #expect((expired > 0) == (expiringPercent > 0))
       for _ in 0..<60 { try compare(random.query(), world, random, boundsDecodes: !hasLongTexts, in: db) }
@@ -90,13 +90,14 @@ import VirtualClock
     }
   }
 
-  @Test(arguments: testSeeds(1...2)) func `a result only changes if a write touches its footprint`(seed: UInt64) throws
+  @Test(arguments: testSeeds(1...2)) func `a result only changes if a write touches its footprint`(seed: UInt64)
+    async throws
   {
     let random = RandomPosts(seed: seed, size: 60)
     let node = try runningNode()
     defer { node.stop() }
-    _ = (try node.collection(Post.self).count(), try node.collection(Blog.Follow.self).count())
-    try node.write { db in
+    _ = (try await node.keyspace.records(Post.self).count(), try await node.keyspace.records(Blog.Follow.self).count())
+    try node.standalone().write { db in
       for _ in 0..<80 { _ = (try db.upsert(random.post()), try db.upsert(random.follow())) }
     }
     var untouched = 0
@@ -115,10 +116,12 @@ import VirtualClock
         let (post, follow) = (random.post(), random.follow())
         let key = random.below(3) == 0 ? "follow:\(follow.id)" : "post:\(post.id)"
         let wasInside = node.hasEntry(for: key, in: ranges)
-        try node.write { db in if key.hasPrefix("post") { try db.upsert(post) } else { try db.upsert(follow) } }
+        try node.standalone().write { db in
+          if key.hasPrefix("post") { try db.upsert(post) } else { try db.upsert(follow) }
+        }
         if wasInside || node.hasEntry(for: key, in: ranges) { break }
         untouched += 1
-        #expect(try node.read(read) == before, "\(drawn.text)")
+        #expect(try node.standalone().read(read) == before, "\(drawn.text)")
       }
     }
     #expect(untouched > 100)
@@ -130,7 +133,7 @@ extension Node {
   func footprint<Value>(of body: (borrowing Reader) throws -> Value) throws -> (value: Value, ranges: [RangeReads.Read])
   {
     let ranges = RangeReads()
-    let value = try read { db in
+    let value = try standalone().read { db in
       db.direct.tracker?.ranges = ranges
       defer { db.direct.tracker?.ranges = nil }
       return try body(db)

@@ -22,22 +22,22 @@ import VirtualClock
     for author in 2...3 { try db.insert(Follow(id: "\(author)", reader: 1, author: author, favorite: 3)) }
   }
 
-  private func blog(posts count: Int) throws -> (Node, RecordCollection<Post>) {
+  private func blog(posts count: Int) async throws -> (Node, TernRecords<Post>) {
     let node = try runningNode()
-    _ = (try node.collection(Post.self).count(), try node.collection(Follow.self).count())
-    try node.write { try Self.fill($0, posts: count) }
-    return (node, node.collection(Post.self))
+    _ = (try await node.keyspace.records(Post.self).count(), try await node.keyspace.records(Follow.self).count())
+    try node.standalone().write { try Self.fill($0, posts: count) }
+    return (node, node.keyspace.records(Post.self))
   }
 
-  @Test func `the work of a page or of groups follows the best plan, wherever the matches are`() throws {
-    let (node, posts) = try blog(posts: 6000)
+  @Test func `the work of a page or of groups follows the best plan, wherever the matches are`() async throws {
+    let (node, posts) = try await blog(posts: 6000)
     defer { node.stop() }
     // In units of 64 entries, so that a walk of the whole index takes over 90.
     func work(_ condition: RecordCondition<Post>, finding count: Int, _ body: @Sendable (SearchRun<Post>) throws -> Int)
-      throws -> Int
+      async throws -> Int
     {
       let query = Post.where(condition).order(by: \.day, .descending)
-      return try posts.run(try RecordSearch(query, .shared), as: .query, #fileID, #line) { search, view in
+      return try await posts.run(try RecordSearch(query, .shared), .local) { search, view in
         let run = SearchRun(search, in: view)
         let found = try body(run)
         #expect(found == count)
@@ -47,56 +47,58 @@ import VirtualClock
     for condition in [
       \.editor == 1, \.editor == 2, .oneOf(\.id, 1...200), .oneOf(\.author, 0...8), followed && .contains(\.tags, "t1"),
     ] {
-      #expect(try work(condition, finding: 5) { $0.matches(limit: 5).count } < 20, "\(condition.node.shape)")
+      #expect(try await work(condition, finding: 5) { $0.matches(limit: 5).count } < 20, "\(condition.node.shape)")
     }
-    #expect(try work(.all, finding: 3) { $0.matches(limit: 5, offset: 5997).count } < 2)
-    #expect(try work(.all, finding: 3) { try $0.encodedValues(of: RecordField(\Post.tags)).count } < 2)
+    #expect(try await work(.all, finding: 3) { $0.matches(limit: 5, offset: 5997).count } < 2)
+    #expect(try await work(.all, finding: 3) { try $0.encodedValues(of: RecordField(\Post.tags)).count } < 2)
     // Each entry of the walk by day would take 1000 tests.
     func pair(_ score: Int) -> RecordCondition<Post> { .oneOf(\.kind, [.note]) && .oneOf(\.score, [score]) }
     let pairs: RecordCondition<Post> = (1...500).map(pair).reduce(pair(0), ||)
-    #expect(try work(pairs, finding: 5) { $0.matches(limit: 5).count } < 150)
+    #expect(try await work(pairs, finding: 5) { $0.matches(limit: 5).count } < 150)
     // One lookup for each of the 1200 candidates would take 225.
-    #expect(try work(followed && .contains(\.tags, "t1"), finding: 400) { try $0.count() } < 60)
+    #expect(try await work(followed && .contains(\.tags, "t1"), finding: 400) { try $0.count() } < 60)
   }
 
   @Test func `a page includes counts and existence, and refuses only negative numbers`() async throws {
-    let (node, posts) = try blog(posts: 30)
+    let (node, posts) = try await blog(posts: 30)
     defer { node.stop() }
     let feed = posts.where(followed).order(by: \.day)
     let related: RecordRelation<Post, (Post?, Int, Bool)> = .all(
       .one(Post.self, by: \.author), .count { Follow.where(\.favorite == $0.id) },
       .exists { Follow.where(\.author == $0.id) })
-    let (page, decodes) = try DecodeCounter.count { try feed.page(2, offset: 1, including: related) }
+    let (page, decodes) = try DecodeCounter.count {
+      try node.standalone().read { try $0.page(feed.query, size: 2, offset: 1, including: related) }
+    }
     #expect(decodes == 4)
-    for page in [page, try await feed.page(2, offset: 1, including: related, .leader)] {
+    for page in [page, try await feed.page(2, offset: 1, including: related)] {
       #expect(
         page.total == 6 && page.map { "\($0.id) \($1.0?.id ?? 0) \($1.1) \($1.2)" } == ["3 3 2 true", "12 2 0 false"])
     }
+    #expect(try await feed.page(.max, offset: .max).isEmpty)
+    #expect(try await feed.page(.max, offset: 4).count == 2)
+    #expect(try await feed.page(0, offset: 0).total == 6)
     #expect(
-      try feed.page(.max, offset: .max).isEmpty && feed.page(.max, offset: 4).count == 2
-        && feed.page(0, offset: 0).total == 6)
-    #expect(
-      await failure { _ = try feed.page(5, offset: -1) }
+      await failure { _ = try await feed.page(5, offset: -1) }
         == "invalidQuery: a page of 'post' cannot have 5 records at the offset -1")
   }
 
-  @Test func `plans show intersections, alternatives and subqueries`() throws {
-    let (node, posts) = try blog(posts: 300)
+  @Test func `plans show intersections, alternatives and subqueries`() async throws {
+    let (node, posts) = try await blog(posts: 300)
     defer { node.stop() }
     #expect(
-      try posts.where(followed && .contains(\.tags, "t1")).order(by: \.day).explain(limit: 20).description == """
+      try await posts.where(followed && .contains(\.tags, "t1")).order(by: \.day).explain(limit: 20).description == """
         searches (author, day), 60 entries in 2 ranges, then intersects with tags
         or searches (tags, day), 100 entries, then intersects with author
         subquery: searches (reader, author), 2 entries
         """)
-    #expect(try posts.where(.all).explain(selecting: \.tags).description == "searches (tags, day), 300 entries")
+    #expect(try await posts.where(.all).explain(selecting: \.tags).description == "searches (tags, day), 300 entries")
     #expect(
-      try posts.where(\.author == 1).explain(selecting: \.words).description
+      try await posts.where(\.author == 1).explain(selecting: \.words).description
         == "searches (author, day), 30 entries, then decodes")
   }
 
-  @Test func `a footprint has the selected records, even if the page has come from a wider index`() throws {
-    let (node, _) = try blog(posts: 300)
+  @Test func `a footprint has the selected records, even if the page has come from a wider index`() async throws {
+    let (node, _) = try await blog(posts: 300)
     defer { node.stop() }
     for condition in [
       followed, .oneOf(\.id, stride(from: 3, to: 300, by: 10)),
@@ -108,8 +110,8 @@ import VirtualClock
     }
   }
 
-  @Test func `a large subquery is only asked about the few records that are left`() throws {
-    let (node, _) = try blog(posts: 300)
+  @Test func `a large subquery is only asked about the few records that are left`() async throws {
+    let (node, _) = try await blog(posts: 300)
     defer { node.stop() }
     let edited = Post.where(\.editor == 2).select(\.id)
     let (count, ranges) = try node.footprint {
@@ -119,53 +121,57 @@ import VirtualClock
   }
 
   @Test func `a cursor stays valid while the values of a subquery change`() async throws {
-    let (node, posts) = try blog(posts: 30)
+    let (node, posts) = try await blog(posts: 30)
     defer { node.stop() }
     let feed = posts.where(followed).order(by: \.author)
-    let first = try feed.page(2)
-    try await node.collection(Follow.self).delete("2")
-    #expect(try first.map(\.id) == [2, 12] && feed.page(2, after: first.next).map(\.id) == [3, 13])
+    let first = try await feed.page(2)
+    try await node.keyspace.records(Follow.self).delete("2")
+    #expect(first.map(\.id) == [2, 12])
+    #expect(try await feed.page(2, after: first.next).map(\.id) == [3, 13])
   }
 
   @Test func `subqueries work in observers, streams, transactions and batches on a follower`() async throws {
     let trio = try await VirtualTrio()
-    for node in trio.all { _ = (node.collection(Post.self), node.collection(Follow.self)) }
+    for node in trio.all { _ = (node.keyspace.records(Post.self), node.keyspace.records(Follow.self)) }
     let leader = try #require(trio[try await trio.leader()])
     let node = try #require(trio.all.first { $0 !== leader })
-    try await node.transaction { try Self.fill($0, posts: 20) }
-    let feed = node.collection(Post.self).where(followed).order(by: \.day, .descending)
-    var updates = feed.observe(limit: 2).makeAsyncIterator()
-    var pages = node.observe { try $0.page(feed.query, size: 1, offset: 1) }.makeAsyncIterator()
+    try await node.keyspace.transaction { try Self.fill($0, posts: 20) }
+    let feed = node.keyspace.records(Post.self).where(followed).order(by: \.day, .descending)
+    let localFeed = TernSelection(collection: feed.collection.with(consistency: .local), query: feed.query)
+    var updates = localFeed.observe(limit: 2).makeAsyncIterator()
+    var pages = node.keyspace.with(consistency: .local).observe { try $0.page(feed.query, size: 1, offset: 1) }
+      .makeAsyncIterator()
     #expect(try await updates.next()?.map(\.id) == [13, 12])
     #expect(try await pages.next()?.total == 4)
 
-    let seen = try await node.transaction { db in
+    let seen = try await node.keyspace.transaction { db in
       try db.insert(Follow(id: "9", reader: 1, author: 9, favorite: nil))
       return try db.distinct(\.author, of: feed.query)
     }
     #expect(seen == [2, 3, 9])
     #expect(try await updates.next()?.inserted.map(\.id) == [19])
     #expect(try await pages.next()?.map(\.id) == [13])
-    #expect(try await feed.stream(.leader).reduce([]) { $0 + [$1.id] } == [19, 13, 12, 9, 3, 2])
+    #expect(try await feed.stream().reduce([]) { $0 + [$1.id] } == [19, 13, 12, 9, 3, 2])
     #expect(try await feed.updateInBatches { $0.words += 1 } == 6)
-    #expect(try await node.collection(Post.self).where(!followed).delete() == 14)
-    #expect(try await leader.collection(Post.self).sum(\.words, .leader) == 6)
+    #expect(try await node.keyspace.records(Post.self).where(!followed).delete() == 14)
+    #expect(try await leader.keyspace.records(Post.self).sum(\.words) == 6)
     await trio.stopAll()
   }
 
-  @Test func `ids beyond ASCII use their index, until one is stored in another spelling`() throws {
+  @Test func `ids beyond ASCII use their index, until one is stored in another spelling`() async throws {
     struct Topic: Tern.Record { var id: String }
-    let (node, posts) = try blog(posts: 1)
+    let (node, posts) = try await blog(posts: 1)
     defer { node.stop() }
-    let used = node.collection(Topic.self).where(.oneOf(\.id, Post.where(.all).select(\.tags)))
-    try node.write { db in
+    let used = node.keyspace.records(Topic.self).where(.oneOf(\.id, Post.where(.all).select(\.tags)))
+    try node.standalone().write { db in
       try db.upsert(Post(id: 1, tags: ["caf\u{E9}", "\u{8336}"]))
       for id in ["\u{8336}", "tea"] { try db.insert(Topic(id: id)) }
     }
-    #expect(try used.count() == 1 && !used.explain().scans)
-    try node.set("topic:cafe\u{301}", "{\"id\":\"cafe\u{301}\"}")
-    #expect(
-      try used.count() == 2 && posts.where(.containsAny(\.tags, Topic.where(\.id < "d").select(\.id))).count() == 1)
+    #expect(try await used.count() == 1)
+    #expect(try await !used.explain().scans)
+    try node.standalone().set("topic:cafe\u{301}", "{\"id\":\"cafe\u{301}\"}")
+    #expect(try await used.count() == 2)
+    #expect(try await posts.where(.containsAny(\.tags, Topic.where(\.id < "d").select(\.id))).count() == 1)
   }
 
   @Test func `values come back from their index entries`() {

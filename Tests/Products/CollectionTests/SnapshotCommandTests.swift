@@ -17,7 +17,11 @@ import VirtualClock
     guard request(line).withViews({ SnapshotViewer.isSameOnAllMembers($0, in: node.host.commandTable) }) else {
       return nil
     }
-    do { return try await node.leader.readHere { .success(try $0.execute(request(line))) } } catch {
+    do {
+      return try await node.readHere(database: 0, within: node.defaultTimeLimit) {
+        .success(try $0.execute(request(line)))
+      }
+    } catch {
       return (error as? TernError).map { .failure($0) }
     }
   }
@@ -30,7 +34,7 @@ import VirtualClock
       "SADD other 3 4",
       "ZADD ranks 1 a 2 b", "GEOADD places 13.4 52.5 berlin", "XADD events 1-1 a b",
     ]
-    for line in writes { _ = try await leader.leader.perform(ForwardedBatch([request(line)], leader)) }
+    for line in writes { try await leader.keyspace.commit(ForwardedBatch([request(line)], leader.commandTable)) }
     let reads = [
       "GET text", "GET none", "GET list", "MGET text none number", "BITCOUNT text", "EXPIRETIME text",
       "EXISTS text none", "TYPE events",
@@ -40,7 +44,7 @@ import VirtualClock
     ]
     for node in trio.all {
       for line in reads {
-        let expected = Result { () throws(TernError) in try leader.execute(request(line)) }
+        let expected = Result { () throws(TernError) in try leader.localData.execute(request(line)) }
         try await trio.clock.wait(for: "a snapshot") {
           guard let found = await reply(to: line, on: node) else { return false }
           #expect(found == expected, "\(line)")
@@ -50,13 +54,13 @@ import VirtualClock
       for line in ["SCAN 0", "HSCAN hash 0", "DBSIZE", "SORT_RO list BY other:*", "GETDEL text"] {
         #expect(await reply(to: line, on: node) == nil, "\(line)")
       }
-      let sum = try await leader.leader.increment("number")
-      #expect(try await node.leader.get("number", as: Int.self) == sum)
+      let sum = try await leader.keyspace.increment("number")
+      #expect(try await node.keyspace.get("number", as: Int.self) == sum)
     }
 
     leader.commands.commits.state.openOutcomes.add()
     #expect(await reply(to: "GET text", on: leader) == nil, "a write with an unknown outcome may be under way")
-    #expect(try await leader.leader.get("text", as: String.self) == "abc")
+    #expect(try await leader.keyspace.get("text", as: String.self) == "abc")
     #expect(leader.commands.commits.state.openOutcomes.isEmpty)
 
     let data = try #require(leader.reads.settled(.local))

@@ -148,7 +148,7 @@ private final class Journal {
       work(milliseconds: fault < 3 ? 2500 : Int64(draw(1000)))
       cluster.endFaults()
     }
-    observe(try cluster.read(.leader) { try $0.get("journal", as: String.self) } ?? "", atLeast: known.utf8.count)
+    observe(try cluster.readAndWait { try $0.get("journal", as: String.self) } ?? "", atLeast: known.utf8.count)
   }
 }
 

@@ -12,21 +12,20 @@ import VirtualClock
   private let clock = VirtualClock()
 
   private static let calls: [String: @Sendable (Node) async throws -> Void] = [
-    "write": { try await $0.leader.incr("n") },
-    "read": { _ = try await $0.leader.run(.get("n")) },
-    "transaction": { try await $0.transaction { try $0.set("a", 1) } },
-    "migrate": { try await $0.migrate("first") { try $0.set("b", 1) } },
-    "local read": { try await $0.read(.local) { _ in } },
-    "fresh read": { try await $0.read(.leader) { _ in } },
-    "insert": { try await $0.collection(Note.self).insert { Note(id: $0) } },
-    "update": { _ = try await $0.collection(Note.self).update(7) { _ in } },
-    "get": { _ = try await $0.collection(Note.self).get(1, .local) },
-    "count": { _ = try await $0.collection(Note.self).count(.leader) },
-    "local pop": { _ = try await $0.blpop(keys: ["none"], timeout: 0.01) },
-    "pop": { _ = try await $0.leader.blpop(keys: ["none"], timeout: 0.01) },
-    "subscribe": { _ = try await $0.subscribe(to: MessageChannel<Int>("news")) },
-    "lock": { try await Services($0).withLock("door") { _ in } },
-    "job": { try await Services($0).jobs(Chore.self).enqueue(Chore()) },
+    "write": { try await $0.keyspace.incr("n") },
+    "read": { _ = try await $0.keyspace.run(.get("n")) },
+    "transaction": { try await $0.keyspace.transaction { try $0.set("a", 1) } },
+    "migrate": { try await $0.keyspace.migrate("first") { try $0.set("b", 1) } },
+    "local read": { try await $0.keyspace.with(consistency: .local).read { _ in } },
+    "fresh read": { try await $0.keyspace.read { _ in } },
+    "insert": { try await $0.keyspace.records(Note.self).insert { Note(id: $0) } },
+    "update": { _ = try await $0.keyspace.records(Note.self).update(7) { _ in } },
+    "get": { _ = try await $0.keyspace.records(Note.self).with(consistency: .local).get(1) },
+    "count": { _ = try await $0.keyspace.records(Note.self).count() },
+    "pop": { _ = try await $0.keyspace.blpop(keys: ["none"], timeout: 0.01) },
+    "subscribe": { _ = try await $0.keyspace.subscribe(to: MessageChannel<Int>("news")) },
+    "lock": { try await Services($0.keyspace).withLock("door") { _ in } },
+    "job": { try await Services($0.keyspace).jobs(Chore.self).enqueue(Chore()) },
   ]
 
   /// Begins all calls, and runs `event` a second later. Returns the names of those that do not end as expected.

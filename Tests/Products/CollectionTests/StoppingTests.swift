@@ -9,11 +9,11 @@ import VirtualClock
   @Test func `a follower that stops knows the outcome of each of its writes`() async throws {
     let trio = try await VirtualTrio()
     let leader = try await trio.leader()
-    let notes = trio.all.map { $0.collection(Note.self) }
+    let notes = trio.all.map { $0.keyspace.records(Note.self) }
     let follower = (leader + 1) % 3
     var count = 0
     for _ in 0..<4 {
-      let own = try #require(trio[follower]).collection(Note.self)
+      let own = try #require(trio[follower]).keyspace.records(Note.self)
       let (started, signal) = AsyncStream<Void>.makeStream()
       count += await withTaskGroup(of: Int.self) { group in
         for _ in 0..<16 {
@@ -38,7 +38,7 @@ import VirtualClock
       try await trio.start(follower)
       _ = try await trio.leader()
     }
-    #expect(try await notes[leader].count(.leader) == count)
+    #expect(try await notes[leader].count() == count)
     await trio.stopAll()
   }
 
@@ -53,7 +53,7 @@ import VirtualClock
     let client = try TestClient(port: try #require(follower.port))
     try admin.expectOK("CLIENT", "PAUSE", "1500", "WRITE")
     try client.send("INCR", "theirs")
-    let own = Task { programWrites ? try await follower.leader.incr("own") : 1 }
+    let own = Task { programWrites ? try await follower.keyspace.incr("own") : 1 }
     try await trio.clock.sleep(for: .milliseconds(100))
     await trio.stop((number + 1) % 3)
     #expect(try client.reply() == Array(":1\r\n".utf8))
@@ -67,7 +67,7 @@ import VirtualClock
     let node = try #require(trio[number])
     node.prepareToStop()
     try await trio.clock.wait(for: "the handover") { try node.topology.role != .primary }
-    #expect(try await node.leader.incr("n") == 1)
+    #expect(try await node.keyspace.incr("n") == 1)
     #expect(try !node.health.isReady)
     await trio.stopAll()
   }

@@ -17,8 +17,8 @@ private struct Desk {
   init() async throws {
     leader = try #require(cluster.instances.first { $0.isLeader })
     follower = try #require(cluster.instances.last { !$0.isLeader })
-    for instance in cluster.instances { _ = instance.collection(Ticket.self) }
-    try await follower.transaction { db in
+    for instance in cluster.instances { _ = instance.keyspace.records(Ticket.self) }
+    try await follower.keyspace.transaction { db in
       for id in 1...30 { try db.insert(Ticket(id: id, owner: id % 10 == 0 ? "bob" : "ada")) }
     }
     try cluster.setLag(.milliseconds(100), of: follower.name)
@@ -29,8 +29,8 @@ private struct Desk {
     -> Int
   {
     var runs = 0
-    try leader.write(write)
-    try await follower.transaction { db in
+    try leader.writeUncommitted(write)
+    try await follower.keyspace.transaction { db in
       runs += 1
       try body(db)
     }
@@ -67,31 +67,33 @@ private struct Desk {
   @Test func `a follower's changes reach the leader as they were made, and none of a closure that throws`() async throws
   {
     let desk = try await Desk()
-    let (member, id) = try await desk.follower.transaction { db in
+    let (member, id) = try await desk.follower.keyspace.transaction { db in
       try db.sadd("set", members: Array(1...100))
       try db.set("short", "x", expiresIn: .seconds(5))
       return (try db.command("SPOP", "set").string, try db.command("XADD", "stream", "*", "a", 1).string)
     }
-    try desk.leader.read { (db) throws in
+    try desk.leader.readLocally { (db) throws in
       #expect(try !db.contains("set", member: member ?? "1") && db.command("SCARD", "set").integer == 99)
       #expect(try db.command("XRANGE", "stream", "-", "+")[0][0].string == id && db.lifetime(of: "short") != .unlimited)
     }
     await #expect(throws: Refusal(code: 7)) {
-      try await desk.follower.transaction { db in
+      try await desk.follower.keyspace.transaction { db in
         try db.delete(Ticket.where(.all))
         throw Refusal(code: 7)
       }
     }
     desk.cluster.advance(by: .seconds(6))
-    #expect(try await desk.follower.transaction { try $0.append("short", "y") } == 1)
-    #expect(try await desk.follower.transaction(database: 3) { try $0.increment("short") } == 1)
-    #expect(try desk.follower.collection(Ticket.self).count() == 30 && desk.cluster.verify() == [])
+    #expect(try await desk.follower.keyspace.transaction { try $0.append("short", "y") } == 1)
+    #expect(try await desk.follower.keyspace.with(database: 3).transaction { try $0.increment("short") } == 1)
+    #expect(
+      try await desk.follower.keyspace.records(Ticket.self).with(consistency: .local).count() == 30
+        && desk.cluster.verify() == [])
   }
 
   @Test @MainActor func `a lifetime that ends before the leader has the changes holds for all of them`() async throws {
     let desk = try await Desk()
     var delay: Task<Void, Never>?
-    try await desk.follower.transaction { db in
+    try await desk.follower.keyspace.transaction { db in
       for key in ["gone", "kept"] { try db.set(key, 10, expiresIn: .milliseconds(1)) }
       try db.increment("gone")
       db.persist("kept")
@@ -101,29 +103,28 @@ private struct Desk {
     }
     await delay?.value
     #expect(
-      try desk.leader.read { [try $0.get("gone", as: Int.self), try $0.get("kept", as: Int.self)] } == [nil, 10])
+      try desk.leader.readLocally { [try $0.get("gone", as: Int.self), try $0.get("kept", as: Int.self)] } == [nil, 10])
   }
 
-  @available(*, deprecated)
   @Test func `an instance fails where a node would`() async throws {
     let desk = try await Desk()
-    let take = { (store: SimulatedInstance) in
-      try store.write(durability: .configured) { try $0.increment("stock", by: -1) }
+    #expect(await failure { try desk.follower.writeUncommitted { try $0.set("a", "1") } }.hasPrefix("readOnly"))
+    let (_, token) = try await ConsistencyToken.ofWrites {
+      try await desk.leader.keyspace.transaction { try $0.increment("stock", by: -1) }
     }
-    #expect(await failure { _ = try take(desk.follower) }.hasPrefix("readOnly"))
-    #expect(await failure { try desk.follower.set("a", value: "1") }.hasPrefix("readOnly"))
-    let (_, token) = try await ConsistencyToken.ofWrites { try take(desk.leader) }
-    #expect(try !desk.follower.read { $0.exists("stock") })
-    #expect(try await desk.follower.read(.after(#require(token))) { $0.exists("stock") })
-    #expect(try desk.cluster.incr("stock") == 0)
-    #expect(try await desk.follower.read(.leader) { try $0.get("stock", as: Int.self) } == 0)
+    #expect(try !desk.follower.readLocally { $0.exists("stock") })
+    #expect(try await desk.follower.keyspace.with(consistency: .after(#require(token))).read { $0.exists("stock") })
+    #expect(try desk.cluster.redisClient.incr("stock") == 0)
+    #expect(try await desk.follower.keyspace.read { try $0.get("stock", as: Int.self) } == 0)
     try desk.cluster.isolate(desk.follower.name)
     #expect(
-      await failure { try await desk.follower.transaction(within: .seconds(1)) { try $0.set("a", 1) } }.hasPrefix(
-        "outcomeUnknown"))
-    #expect(await failure { try await desk.follower.read(.leader, within: .seconds(1)) { _ in } }.hasPrefix("stale"))
+      await failure { try await desk.follower.keyspace.with(timeLimit: .seconds(1)).transaction { try $0.set("a", 1) } }
+        .hasPrefix(
+          "outcomeUnknown"))
+    #expect(
+      await failure { try await desk.follower.keyspace.with(timeLimit: .seconds(1)).read { _ in } }.hasPrefix("stale"))
     try desk.cluster.crash(desk.follower.name)
-    #expect(await failure { _ = try desk.follower.read { $0.count } }.hasPrefix("notRunning"))
+    #expect(await failure { _ = try desk.follower.readLocally { $0.count } }.hasPrefix("notRunning"))
   }
 
   @Test @MainActor func `a leader that is cut off learns from its successor that its transaction was lost`()
@@ -132,32 +133,36 @@ private struct Desk {
     let desk = try await Desk()
     try desk.cluster.isolate(desk.leader.name)
     #expect(
-      await failure { _ = try await desk.leader.transaction(within: .milliseconds(50)) { try $0.increment("n") } }
-        .hasPrefix(
-          "outcomeUnknown"))
+      await failure {
+        _ = try await desk.leader.keyspace.with(timeLimit: .milliseconds(50)).transaction { try $0.increment("n") }
+      }
+      .hasPrefix(
+        "outcomeUnknown"))
     var runs = 0
     let lost = Task {
-      try await desk.leader.transaction { db in
+      try await desk.leader.keyspace.transaction { db in
         runs += 1
         try db.increment("m")
       }
     }
-    let value = try await desk.follower.transaction { try $0.increment("m") }
+    let value = try await desk.follower.keyspace.transaction { try $0.increment("m") }
     desk.cluster.heal()
     try await lost.value
     #expect(
       try value == 1 && runs > 1
-        && desk.leader.read { [try $0.get("n", as: Int.self), try $0.get("m", as: Int.self)] } == [nil, 2])
+        && desk.leader.readLocally { [try $0.get("n", as: Int.self), try $0.get("m", as: Int.self)] } == [nil, 2])
   }
 
   @Test(.long, arguments: [60, 400]) @MainActor
   func `a follower gets its turn at a key that the leader writes without a pause`(lag: Int) async throws {
     let desk = try await Desk()
     try desk.cluster.setLag(.milliseconds(lag), of: desk.follower.name)
-    let busy = Task { while !Task.isCancelled { try await desk.leader.transaction { try $0.increment("hot") } } }
+    let busy = Task {
+      while !Task.isCancelled { try await desk.leader.keyspace.transaction { try $0.increment("hot") } }
+    }
     var runs = 0
     for _ in 0..<5 {
-      try await desk.follower.transaction { db in
+      try await desk.follower.keyspace.transaction { db in
         runs += 1
         try db.increment("hot")
       }
@@ -175,7 +180,9 @@ private struct Desk {
       try await withThrowingDiscardingTaskGroup { group in
         for node in nodes + nodes {
           group.addTask {
-            for _ in 0..<10 { try await node.transaction(within: .seconds(600)) { try $0.increment("n") } }
+            for _ in 0..<10 {
+              try await node.keyspace.with(timeLimit: .seconds(600)).transaction { try $0.increment("n") }
+            }
           }
         }
       }
@@ -187,14 +194,16 @@ private struct Desk {
     let second = try await trio.leader()
     let follower = try #require(trio[3 - first - second])
     let (_, token) = try await ConsistencyToken.ofWrites {
-      try await follower.optimistic(watching: ["n"]) {
+      try await follower.keyspace.optimistic(watching: ["n"]) {
         try $0.get("n", as: Int.self) ?? 0
       } write: {
         try $0.set("copy", $1)
       }
     }
     for node in followers {
-      #expect(try await node.read(.after(#require(token))) { try $0.get("copy", as: Int.self) } == 100)
+      #expect(
+        try await node.keyspace.with(consistency: .after(#require(token))).read { try $0.get("copy", as: Int.self) }
+          == 100)
     }
     await trio.stopAll()
   }

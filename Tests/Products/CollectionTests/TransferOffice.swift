@@ -48,8 +48,8 @@ struct Fare: Record, Versioned {
 /// A node, and the tool's connection to it.
 final class Office: TransferServer {
   let node: Node
-  let clerks: RecordCollection<Clerk>
-  let fares: RecordCollection<Fare>
+  let clerks: TernRecords<Clerk>
+  let fares: TernRecords<Fare>
   private let connection: ToolConnection
   private(set) var passes: Set<CollectionExport.Pass> = []
   private(set) var absentColumns: [String] = []
@@ -60,8 +60,8 @@ final class Office: TransferServer {
 
   init() async throws {
     node = try runningNode(Node.Configuration(port: 0))
-    (clerks, fares) = (node.collection(Clerk.self), node.collection(Fare.self))
-    _ = try await (clerks.count(.local), fares.count(.local))
+    (clerks, fares) = (node.keyspace.records(Clerk.self), node.keyspace.records(Fare.self))
+    _ = try await (clerks.count(), fares.count())
     connection = try ToolConnection(to: .init(host: "127.0.0.1", port: node.port ?? 0), .init(), tls: nil)
   }
 

@@ -34,15 +34,17 @@ import Testing
         isActive: pick(true, false))
     }
     let (source, target) = try await (Office(), Office())
-    for clerk in all { try source.node.set("clerk:\(clerk.id)", Bytes(RecordJSON.encode(clerk))) }
+    for clerk in all { try source.node.standalone().set("clerk:\(clerk.id)", Bytes(RecordJSON.encode(clerk))) }
     try await source.clerks.expire(599, in: .seconds(3600))
-    let file = try source.export(["clerk"] + format) { try source.node.write { _ = $0.delete("clerk:598") } }
+    let file = try source.export(["clerk"] + format) {
+      try source.node.standalone().write { _ = $0.delete("clerk:598") }
+    }
     #expect(source.passes.contains(.findingColumns) == (format[0] == "a.csv"))
     #expect(try target.load(file) == "ok")
-    #expect(try target.clerks.all() == all)
+    #expect(try await target.clerks.all() == all)
     #expect(target.warnings == [])
     #expect(try target.export(["clerk"] + format) == file && file.contains("tern:expires"))
-    #expect(try target.node.get("tern:ids:clerk") == 600)
+    #expect(try target.node.standalone().get("tern:ids:clerk") == 600)
   }
 
   @Test(arguments: [
@@ -63,7 +65,7 @@ import Testing
       photo: Data([1, 255]),
       tags: ["a", "b \"c", nil, "NULL"], desk: .init(room: "1"), isActive: false)
     #expect(try office.load(file) == "ok")
-    #expect(try office.clerks.all() == [expected])
+    #expect(try await office.clerks.all() == [expected])
   }
 
   @Test func `a cell has one meaning, or is refused with its line and field`() async throws {
@@ -105,7 +107,7 @@ import Testing
     #expect(
       try office.load("full_name,note\na,secret", options: "--ignore notes").contains(
         "no column 'notes', only full_name, note"))
-    #expect(try office.clerks.count() == 0)
+    #expect(try await office.clerks.count() == 0)
     let lines = #"{"full_name":"a"}"# + "\n" + #"{"full_name":"b","x":1}"#
     #expect(try office.load(lines, options: "--ignore x --rename y=note") == "ok")
     #expect(office.absentColumns == ["y"])
@@ -115,9 +117,9 @@ import Testing
     let office = try await Office()
     let file = "full_name,pay\n" + (1...2100).map { "n\($0),\($0)\n" }.joined()
     #expect(try office.load(file.replacing(",700\n", with: ",x\n")).hasPrefix("line 701: pay"))
-    #expect(try office.clerks.count() == 500)
+    #expect(try await office.clerks.count() == 500)
     #expect(try office.load(file.replacing("n9,", with: "m9,")).contains("does not begin with the same rows"))
-    let last = try #require(try office.clerks.all().last)
+    let last = try #require(try await office.clerks.all().last)
     try await office.clerks.delete(last.id)
     #expect(try office.load(file).contains("has been deleted"))
     try await office.clerks.insert(last)
@@ -127,7 +129,7 @@ import Testing
       return (requests != 3, requests % 3 != 2)
     }
     #expect(try office.load(file) == "ok")
-    #expect(try office.clerks.all().map(\.fullName) == (1...2100).map { "n\($0)" })
+    #expect(try await office.clerks.all().map(\.fullName) == (1...2100).map { "n\($0)" })
   }
 
   @Test func `an import obeys ids, unique indexes and references`() async throws {
@@ -141,7 +143,7 @@ import Testing
     #expect(try office.load("id,full_name,boss\n1,a,2\n2,b,1") == "ok")
     #expect(try office.load("id,full_name\n1,c").hasPrefix("line 2: "))
     #expect(try office.load("id,full_name\n1,c\n3,d", options: "--existing skip") == "ok")
-    #expect(try office.clerks.all().map(\.fullName) == ["a", "b", "d"])
+    #expect(try await office.clerks.all().map(\.fullName) == ["a", "b", "d"])
   }
 
   @Test(arguments: ["skip", "replace"], [0, 600]) func `a generated id never displaces a later row`(
@@ -156,21 +158,22 @@ import Testing
   @Test func `an old record is migrated once, a new row never, and unknown fields stay`() async throws {
     let office = try await Office()
     for name in ["a.csv", "a.jsonl"] {
-      try office.node.set("fare:1", #"{"id":1,"price":3}"#)
+      try office.node.standalone().set("fare:1", #"{"id":1,"price":3}"#)
       #expect(try office.load(office.export("fare", name), into: "fare", options: "--existing replace") == "ok")
-      #expect(try office.fares.all().map(\.price) == [300])
+      #expect(try await office.fares.all().map(\.price) == [300])
     }
-    #expect(try office.load(#"{"id":2,"price":3}"#, into: "fare") == "ok" && office.fares.all().last?.price == 3)
+    #expect(try office.load(#"{"id":2,"price":3}"#, into: "fare") == "ok")
+    #expect(try await office.fares.all().last?.price == 3)
     let stored = #"{"fullName":"a","id":1,"isActive":true,"later":[1]}"#
-    try office.node.set("clerk:1", stored)
+    try office.node.standalone().set("clerk:1", stored)
     #expect(
       try office.load(office.export("clerk", "-"), options: "--existing replace") == "ok"
-        && office.node.get("clerk:1") == stored)
+        && office.node.standalone().get("clerk:1") == stored)
   }
 
   @Test func `a follower imports and exports lines in Swift`() async throws {
     let cluster = SimulatedCluster(seed: 1, instances: 3)
-    let clerks = try #require(cluster.instances.first { !$0.isLeader }).collection(Clerk.self)
+    let clerks = try #require(cluster.instances.first { !$0.isLeader }).keyspace.records(Clerk.self)
     func lines(last: String) -> AsyncStream<String> {
       AsyncStream { input in
         for number in 1...300 { input.yield(#"{"full_name":"n\#(number)"}"#) }

@@ -19,19 +19,19 @@ extension Stamped {
     Value.where(\.owner == "ada" && \.name == "bob")
   }
 
-  @Test func `a key path finds its own index and no other`() throws {
+  @Test func `a key path finds its own index and no other`() async throws {
     let node = try Node()
     try node.start()
     defer { node.stop() }
-    _ = (try node.collection(Like.self).count(), try node.collection(Star.self).count())
-    try node.write { db in
+    _ = (try await node.keyspace.records(Like.self).count(), try await node.keyspace.records(Star.self).count())
+    try node.standalone().write { db in
       try db.insert(Like(user: 1, post: 2))
       try db.insert(Star(user: 1, post: 2))
     }
     func check(_ query: RecordQuery<some Tern.Record>, uses index: String?, at place: SourceLocation = #_sourceLocation)
       throws
     {
-      let (count, plan) = try node.read { (try $0.count(of: query), try $0.explain(query)) }
+      let (count, plan) = try node.standalone().read { (try $0.count(of: query), try $0.explain(query)) }
       #expect(count == 1, sourceLocation: place)
       if let index { #expect(plan.description == "searches (\(index)), 1 entries", sourceLocation: place) }
     }

@@ -49,7 +49,7 @@ import Testing
     let cookie = try cookie(login)
     #expect(login.headers["set-cookie"]?.hasSuffix("; HttpOnly; SameSite=Strict") == true)
     let headers = ["cookie": "a=b; \(cookie)", "x-tern-csrf": try #require(try login.json["csrf"]?.string)]
-    try site.node.write { db in try db.set("public:a", "1") }
+    try await site.node.keyspace.transaction { db in try db.set("public:a", "1") }
     let batch: JSON = ["batch": [["GET", "public:a"], ["GET", "private"], ["SET", "public:a", "2"]]]
     let replies = try await site.post("api/command", batch, headers).json["replies"]
     #expect(replies?[0] == "1")
@@ -113,7 +113,7 @@ import Testing
   func `requests of other sites are refused`(headers: [String: String]) async throws {
     let site = try Site()
     #expect(await site.post("api/command", ["args": ["SET", "a", "1"]], headers).status == 403)
-    let value = try site.node.get("a", as: String.self)
+    let value = try await site.node.keyspace.get("a", as: String.self)
     #expect(value == nil)
     let own = ["origin": "http://localhost:8080", "sec-fetch-site": "same-origin"]
     #expect(await site.post("api/command", ["args": ["SET", "a", "1"]], own).status == 200)

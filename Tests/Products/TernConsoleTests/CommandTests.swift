@@ -43,7 +43,7 @@ import Testing
 
   @Test func `a long value is cut, and its node answers on`() async throws {
     let site = try Site()
-    try site.node.write { db in try db.set("long", String(repeating: "x", count: 30_000_000)) }
+    try site.node.standalone().write { db in try db.set("long", String(repeating: "x", count: 30_000_000)) }
     let reply = try await site.post("api/command", ["args": ["GET", "long"]]).json["reply"]
     #expect(reply?["cut"] == 30_000_000)
     #expect(reply?["b64"]?.string?.utf8.count == 349_528)
@@ -68,7 +68,9 @@ import Testing
 
   @Test func `a scan goes on until there are enough keys`() async throws {
     let site = try Site()
-    try site.node.write { db in for i in 0..<5000 { try db.set("\(i % 100 == 0 ? "rare" : "common"):\(i)", i) } }
+    try await site.node.keyspace.transaction { db in
+      for i in 0..<5000 { try db.set("\(i % 100 == 0 ? "rare" : "common"):\(i)", i) }
+    }
     var found: Set<JSON> = []
     var cursor: JSON = "0"
     var requests = 0

@@ -56,8 +56,8 @@ import Testing
 
   @Test func `queues of the program are shown as it sees them`() async throws {
     struct Mail: Job { var to: String }
-    let site = try Site(services: { Services($0) })
-    let services = Services(site.node)
+    let site = try Site(services: { Services($0.keyspace) })
+    let services = Services(site.node.keyspace)
     let queue = services.jobs(Mail.self)
     for i in 0..<3 { try await queue.enqueue(Mail(to: "ada"), priority: i) }
     try await queue.enqueue(Mail(to: "bob"), delay: .seconds(1000))

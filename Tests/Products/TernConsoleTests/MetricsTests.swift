@@ -8,7 +8,7 @@ import Testing
 @Suite struct MetricsTests {
   @Test func `the page is in Prometheus's format, with redis_exporter's names`() async throws {
     let site = try Site()
-    try site.node.write { db in try db.set("a", "1") }
+    try await site.node.keyspace.transaction { db in try db.set("a", "1") }
     for _ in 0..<5 { _ = try await site.run("GET", "a") }
     let page = await site.get("metrics")
     #expect(page.headers["content-type"]?.hasPrefix("text/plain; version=0.0.4") == true)

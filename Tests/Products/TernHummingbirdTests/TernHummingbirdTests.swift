@@ -54,7 +54,7 @@ private func started() throws -> Node {
     let router = Router()
     router.add(middleware: TernErrorMiddleware())
     router.get("ready") { _, _ -> HTTPResponse.Status in try node.health.isReady ? .ok : .serviceUnavailable }
-    router.get("count") { _, _ in "\(try await node.leader(within: .milliseconds(20)).incr("n"))" }
+    router.get("count") { _, _ in "\(try await node.keyspace.with(timeLimit: .milliseconds(20)).incr("n"))" }
     let client: RouterClient = RouterClient(router)
     for uri in ["/ready", "/count"] {
       #expect(try await client.execute(uri: uri, method: .get).status == .serviceUnavailable)
@@ -66,7 +66,7 @@ private func started() throws -> Node {
   @Test func `a client beyond its limit gets 429, and all responses contain the remaining number`() async throws {
     let node = try started()
     defer { node.stop() }
-    let limiter = Services(node).rateLimiter("api", .slidingWindow(2, per: .seconds(60)))
+    let limiter = Services(node.keyspace).rateLimiter("api", .slidingWindow(2, per: .seconds(60)))
     let router = Router()
     router.add(middleware: RateLimitMiddleware(limiter) { request, _ in request.headers[.authorization] })
     router.get("/") { _, _ in "hello" }
@@ -89,9 +89,10 @@ private func started() throws -> Node {
     try cluster.setLag(.milliseconds(200), of: followers[1].name)
     let clients = followers.map { instance in
       let router = Router()
-      router.add(middleware: ReadYourWritesMiddleware(instance))
-      router.post("/") { _, _ in "\(try await instance.transaction { try $0.increment("n") })" }
-      router.get("/") { _, _ in "\(try instance.read { try $0.get("n", as: Int.self) } ?? 0)" }
+      router.add(middleware: ReadYourWritesMiddleware(instance.keyspace))
+      router.post("/") { _, _ in "\(try await instance.keyspace.transaction { try $0.increment("n") })" }
+      let ownData = instance.keyspace.with(consistency: .local)
+      router.get("/") { _, _ in "\(try await ownData.read { try $0.get("n", as: Int.self) } ?? 0)" }
       return RouterClient(router)
     }
     func seen(_ cookie: String) async throws -> String {
@@ -116,7 +117,7 @@ private func started() throws -> Node {
   @Test func `a value above a limit gets 413, unlike other values that cannot be stored`() async throws {
     let node = try started()
     defer { node.stop() }
-    let posts = node.collection(Post.self)
+    let posts = node.keyspace.records(Post.self)
     let refused: [Post] = [
       Post(text: String(repeating: "x", count: 1 << 20)), Post(id: String(repeating: "x", count: 300)),
       Post(tags: (0..<40).map { String(repeating: "\($0).", count: 300) }), Post(score: .nan),
@@ -126,7 +127,9 @@ private func started() throws -> Node {
     for (number, post) in refused.enumerated() {
       router.post("/\(number)") { _, _ in "\(try await posts.insertIfAbsent(post))" }
     }
-    router.post("/4") { _, _ in "\(try await node.transaction { try $0.command("SETRANGE", "k", 1 << 30, "x") })" }
+    router.post("/4") { _, _ in
+      "\(try await node.keyspace.transaction { try $0.command("SETRANGE", "k", 1 << 30, "x") })"
+    }
     let client = RouterClient(router)
     for (number, status) in [413, 413, 413, 500, 413].enumerated() {
       #expect(try await client.execute(uri: "/\(number)", method: .post).status.code == status, "\(number)")
@@ -137,7 +140,7 @@ private func started() throws -> Node {
     let node = try started()
     defer { node.stop() }
     let router = Router(context: ShopContext.self)
-    router.add(middleware: SessionMiddleware(Services(node).sessions("web", of: User.self)))
+    router.add(middleware: SessionMiddleware(Services(node.keyspace).sessions("web", of: User.self)))
     router.post("/login/:name") { _, context in
       context.session.value = User(name: try context.parameters.require("name"))
       context.session.renewID()
@@ -172,7 +175,7 @@ private func started() throws -> Node {
   func `a request that overlaps a logout does not sign the user in again`(renewsID: Bool) async throws {
     let node: Node = try started()
     defer { node.stop() }
-    let sessions: Sessions<User> = Services(node).sessions("web", of: User.self)
+    let sessions: Sessions<User> = Services(node.keyspace).sessions("web", of: User.self)
     let id: String = try await sessions.begin(User(name: "ada"))
     let router: Router<ShopContext> = Router(context: ShopContext.self)
     router.add(middleware: SessionMiddleware(sessions))
@@ -185,15 +188,15 @@ private func started() throws -> Node {
     let response = try await RouterClient(router).execute(
       uri: "/slow", method: .post, headers: [.cookie: "session=\(id)"])
     #expect(response.status == .ok && response.headers[.setCookie] == nil)
-    #expect(try node.keys(pattern: "*") == [])
+    #expect(try await node.keyspace.keys(pattern: "*") == [])
   }
 
   @Test func `sessions of other versions keep their fields, and never block signing in or out`() async throws {
     let node: Node = try started()
     defer { node.stop() }
-    let others: Sessions<[String: String]> = Services(node).sessions("web", of: [String: String].self)
+    let others: Sessions<[String: String]> = Services(node.keyspace).sessions("web", of: [String: String].self)
     let router: Router<ShopContext> = Router(context: ShopContext.self)
-    router.add(middleware: SessionMiddleware(Services(node).sessions("web", of: User.self)))
+    router.add(middleware: SessionMiddleware(Services(node.keyspace).sessions("web", of: User.self)))
     router.get("/:action") { _, context in
       let action: String = try context.parameters.require("action")
       if action == "rename" || action == "login" { context.session.value = User(name: "eve") }
@@ -223,7 +226,7 @@ private func started() throws -> Node {
   @Test func `the example of the page works`() async throws {
     let node = try started()
     defer { node.stop() }
-    let services = Services(node)
+    let services = Services(node.keyspace)
     let logins = services.rateLimiter("login", .slidingWindow(5, per: .seconds(60)))
     let sessions = services.sessions("web", of: User.self, lifetime: .seconds(1800))
     let router = Router(context: ShopContext.self)
@@ -233,7 +236,7 @@ private func started() throws -> Node {
     router.add(middleware: RateLimitMiddleware(logins) { request, _ in request.headers[.authorization] })
     router.add(middleware: SessionMiddleware(sessions))
     // local reads include the client's writes on other instances
-    router.add(middleware: ReadYourWritesMiddleware(node))
+    router.add(middleware: ReadYourWritesMiddleware(node.keyspace))
     router.get("ready") { _, _ -> HTTPResponse.Status in try node.health.isReady ? .ok : .serviceUnavailable }
     router.post("login") { request, context in
       context.session.value = User(name: "ada")
@@ -252,7 +255,7 @@ private func started() throws -> Node {
     node.stop()
     let router = Router()
     router.add(middleware: TernErrorMiddleware())
-    router.get("/refused") { _, _ in "\(try node.get("a", as: Int.self) ?? 0)" }
+    router.get("/refused") { _, _ in "\(try await node.keyspace.get("a", as: Int.self) ?? 0)" }
     router.get("/wrong") { _, _ -> String in throw TernError(.wrongType, "the key secret is a list") }
     router.get("/unknown") { _, _ -> String in throw TernError(.outcomeUnknown, "no quorum answered") }
     let client: RouterClient = RouterClient(router)

@@ -30,7 +30,9 @@ import Testing
     let bikes = try found.hits.map { try $0.document(as: Bike.self) }
     #expect(price == 850 && bikes == [Bike(name: "Trail bike", price: 850, shape: [1, 0])])
 
-    try node.write { try $0.insert(Article(id: 1, author: "ada", title: "Trails", body: "", embedding: vector)) }
+    try await store.transaction {
+      try $0.insert(Article(id: 1, author: "ada", title: "Trails", body: "", embedding: vector))
+    }
     let articles = store.records(Article.self)
     let hits = try await articles.search(typed, completesLastWord: true).best(10)  // .record, .score
     let similar = try await articles.nearest(\.embedding, to: vector).where(\.author == "ada").best(5)  // .distance
@@ -54,4 +56,9 @@ func failure(of body: () throws -> Any) -> String {
   do { return "no error: \(try body())" } catch {
     return (error as? TernError).map { "\($0.code.rawValue): \($0.message)" } ?? "\(error)"
   }
+}
+
+/// The code and the message of the error that an awaited `body` throws.
+func awaitedFailure(of body: () async throws -> Any) async -> String {
+  do { return "no error: \(try await body())" } catch { return failure { throw error } }
 }

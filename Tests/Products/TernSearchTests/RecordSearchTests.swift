@@ -29,38 +29,41 @@ private struct Report: Summarized {
 
 @Suite struct RecordSearchTests {
   private let node: Node
-  private let notes: RecordCollection<Note>
+  private let notes: TernRecords<Note>
 
   init() throws {
     node = try runningNode([])
-    notes = node.collection(Note.self)
+    notes = node.keyspace.records(Note.self)
   }
 
-  private func ids(_ selection: SearchSelection<Note>) throws -> [Int] { try selection.best(.max).map(\.record.id) }
+  private func ids(_ selection: TernSearchSelection<Note>) async throws -> [Int] {
+    try await selection.best(.max).map(\.record.id)
+  }
 
-  @Test func `a search field is found through a protocol, in every build`() throws {
+  @Test func `a search field is found through a protocol, in every build`() async throws {
     defer { node.stop() }
-    let reports = node.collection(Report.self)
-    #expect(try reports.search("tern", in: [Report.summaryPath]).best(5).isEmpty)
-    try node.write { db in
+    let reports = node.keyspace.records(Report.self)
+    #expect(try await reports.search("tern", in: [Report.summaryPath]).best(5).isEmpty)
+    try await node.keyspace.transaction { db in
       for id in 1...10 { try db.insert(Report(id: id, title: "gull", summary: "gull")) }
       try db.insert(Report(id: 11, title: "tern", summary: "gull"))
       try db.insert(Report(id: 12, title: "gull", summary: "tern"))
     }
-    #expect(try reports.search("tern", in: [Report.summaryPath]).best(5).map(\.record.id) == [12])
+    #expect(try await reports.search("tern", in: [Report.summaryPath]).best(5).map(\.record.id) == [12])
   }
 
-  @Test func `words are found inside Chinese sentences, and İ is an i`() throws {
+  @Test func `words are found inside Chinese sentences, and İ is an i`() async throws {
     defer { node.stop() }
-    try node.write { db in
+    try await node.keyspace.transaction { db in
       try db.insert(Note(id: 1, title: "今天天气很好。İzmir"))
       try db.insert(Note(id: 2, title: "气候天空"))
     }
-    #expect(try ids(notes.search("天气")) == [1] && ids(notes.search("很好，今天 izmir", typos: 1)) == [1])
-    #expect(try ids(notes.search("天空", completesLastWord: true)) == [2])
+    #expect(try await ids(notes.search("天气")) == [1])
+    #expect(try await ids(notes.search("很好，今天 izmir", typos: 1)) == [1])
+    #expect(try await ids(notes.search("天空", completesLastWord: true)) == [2])
   }
 
-  @Test(Stemmers.needed) func `a type, or each record, can have another language`() throws {
+  @Test(Stemmers.needed) func `a type, or each record, can have another language`() async throws {
     struct Artikel: SearchableRecord {
       var id: Int, body: String
       static let searchFields = [language(.german), text(\.body)]
@@ -70,25 +73,25 @@ private struct Report: Summarized {
       static let searchFields = [text(\.body), language(\.language)]
     }
     defer { node.stop() }
-    let (articles, posts) = (node.collection(Artikel.self), node.collection(Post.self))
-    try node.write { db in
+    let (articles, posts) = (node.keyspace.records(Artikel.self), node.keyspace.records(Post.self))
+    try await node.keyspace.transaction { db in
       try db.insert(Artikel(id: 1, body: "Fahrräder für Kinder"))
       try db.insert(Post(id: 1, language: .french, body: "journaux"))
       try db.insert(Post(id: 2, language: .english, body: "journals"))
       try db.insert(Post(id: 3, language: .english, body: "journaux"))
     }
-    #expect(try articles.search("kind fahrrad", in: [\.body]).best(5).count == 1)
-    #expect(try posts.search("journal").best(5).map(\.record.id).sorted() == [1, 2])
-    #expect(try node.get("post:1", as: String.self)?.contains(#""language":"french""#) == true)
+    #expect(try await articles.search("kind fahrrad", in: [\.body]).best(5).count == 1)
+    #expect(try await posts.search("journal").best(5).map(\.record.id).sorted() == [1, 2])
+    #expect(try await node.keyspace.get("post:1", as: String.self)?.contains(#""language":"french""#) == true)
   }
 
-  @Test func `a search text is words, and never syntax`() throws {
+  @Test func `a search text is words, and never syntax`() async throws {
     defer { node.stop() }
-    try node.write { db in
+    try await node.keyspace.transaction { db in
       try db.insert(Note(id: 1, title: "Birds", body: "Arctic terns\nmigrate\\far, “Über” theory"))
       try db.insert(Note(id: 2, title: "The tern", labels: ["running", "sea"]))
     }
-    let cases: [(SearchSelection<Note>, [Int])] = [
+    let cases: [(TernSearchSelection<Note>, [Int])] = [
       (notes.search("TERN"), [2, 1]), (notes.search("tern", in: [\.body]), [1]),
       (notes.search("the far migrating über"), [1]),
       (notes.search("-tern | (@sea:*"), [2]), (notes.search("*"), []), (notes.search("the"), []),
@@ -100,9 +103,9 @@ private struct Report: Summarized {
       (notes.search("tea", typos: 3), []),
     ]
     for (number, (selection, expected)) in cases.enumerated() {
-      #expect(try ids(selection) == expected, "case \(number)")
+      #expect(try await ids(selection) == expected, "case \(number)")
     }
-    let second: SearchHits<Note> = try notes.search("tern").best(5, skipping: 1)
+    let second: SearchHits<Note> = try await notes.search("tern").best(5, skipping: 1)
     #expect(second.total == 2 && second.records.map(\.id) == [1] && second[0].score > 0 && second[0].distance == nil)
   }
 
@@ -115,8 +118,8 @@ private struct Report: Summarized {
     }
     let late: Node = try runningNode([])
     defer { late.stop() }
-    try late.write { db in for note in all { try db.insert(note) } }
-    let notes: RecordCollection<Note> = late.collection(Note.self)
+    try await late.keyspace.transaction { db in for note in all { try db.insert(note) } }
+    let notes: TernRecords<Note> = late.keyspace.records(Note.self)
     let conditions: [(RecordCondition<Note>, (Note) -> Bool)] = [
       (.all, { _ in true }), (\.group == 6, { $0.group == 6 }), (\.rank == 1, { $0.rank == 1 }),
       (\.group == 9, { _ in false }),
@@ -127,82 +130,88 @@ private struct Report: Summarized {
       let nearest: [Int] = all.filter(holds).sorted { $0.id * 37 % 1500 < $1.id * 37 % 1500 }.prefix(6).dropFirst().map(
         \.id)
       #expect(
-        try await notes.nearest(\.place, to: [-1, 0]).where(condition).best(5, skipping: 1, .leader).map(\.record.id)
+        try await notes.nearest(\.place, to: [-1, 0]).where(condition).best(5, skipping: 1).map(\.record.id)
           == nearest)
       #expect(
-        try ids(notes.search("rare").where(condition)).sorted()
+        try await ids(notes.search("rare").where(condition)).sorted()
           == all.filter { holds($0) && $0.title == "rare" }.map(\.id))
       #expect(
-        try notes.search("common").where(condition).best(1).total == all.count { holds($0) && $0.title == "common" })
+        try await notes.search("common").where(condition).best(1).total
+          == all.count { holds($0) && $0.title == "common" })
     }
     // Under the lock, a call of the node fails.
     let usesNode: RecordCondition<Note> = .satisfies { _ in
-      if (try? late.dbsize()) != nil { return true }
+      if (try? late.standalone().dbsize()) != nil { return true }
       usleep(2000)
       return false
     }
-    #expect(try notes.search("common").where(usesNode).best(1).total == 1495, "a long search runs without the lock")
+    #expect(
+      try await notes.search("common").where(usesNode).best(1).total == 1495, "a long search runs without the lock")
   }
 
-  @Test func `accents and normal forms do not matter`() throws {
+  @Test func `accents and normal forms do not matter`() async throws {
     defer { node.stop() }
-    try node.write { db in
+    try await node.keyspace.transaction { db in
       try db.insert(Note(id: 1, title: "Caf\u{E9} Vi\u{1EC7}t \u{3AC}\u{3BB}\u{3C6}\u{3B1} \u{43C}\u{43E}\u{439}"))
     }
     for text in ["cafe", "CAFE\u{301}", "viet", "\u{3B1}\u{3BB}\u{3C6}\u{3B1}", "\u{43C}\u{43E}\u{438}\u{306}"] {
-      #expect(try ids(notes.search(text)) == [1], "\(text)")
+      #expect(try await ids(notes.search(text)) == [1], "\(text)")
     }
     // In Cyrillic, the mark makes another letter.
-    #expect(try ids(notes.search("\u{43C}\u{43E}\u{438}")).isEmpty)
+    #expect(try await ids(notes.search("\u{43C}\u{43E}\u{438}")).isEmpty)
   }
 
-  @Test func `a search that may miss a record throws, unless it is told to skip`() throws {
+  @Test func `a search that may miss a record throws, unless it is told to skip`() async throws {
     defer { node.stop() }
-    try node.write { db in
+    try await node.keyspace.transaction { db in
       try db.insert(Note(id: 1, title: "tern"))
       try db.set("note:2", #"{"id":2,"name":"tern","tern:version":2}"#)
     }
-    #expect(failure { try ids(notes.search("tern")) }.hasPrefix("newerVersion: a query of 'note' may lack 'note:2'"))
-    #expect(try ids(notes.search("tern").skippingUnreadable().where(\.group == 0)) == [1])
+    #expect(
+      await awaitedFailure { try await ids(notes.search("tern")) }.hasPrefix(
+        "newerVersion: a query of 'note' may lack 'note:2'"))
+    #expect(try await ids(notes.search("tern").skippingUnreadable().where(\.group == 0)) == [1])
   }
 
-  @Test func `a closure sees its own changes, and a snapshot none`() throws {
+  @Test func `a closure sees its own changes, and a snapshot none`() async throws {
     defer { node.stop() }
-    try node.write { try $0.insert(Note(id: 1, title: "old")) }
-    let snapshot: Snapshot = try node.snapshot()
-    #expect(throws: CancellationError.self) {
-      try node.write { db in
+    try await node.keyspace.transaction { try $0.insert(Note(id: 1, title: "old")) }
+    let snapshot: Snapshot = try await node.keyspace.snapshot()
+    await #expect(throws: CancellationError.self) {
+      try await node.keyspace.transaction { db in
         try db.update(Note.self, id: 1) { $0.title = "undone" }
         if try db.best(1, of: Note.search("undone")).count == 1 { throw CancellationError() }
       }
     }
-    #expect(try ids(notes.search("old")) == [1] && ids(notes.search("undone")) == [])
-    try node.set("note:1", #"{"id":1,"title":"new","group":0,"rank":0,"place":[1,2,3]}"#)
-    try node.set("note:2", "new")
-    #expect(try ids(notes.search("new")) == [1] && ids(notes.nearest(\.place, to: [0, 0])) == [])
+    #expect(try await ids(notes.search("old")) == [1])
+    #expect(try await ids(notes.search("undone")) == [])
+    try await node.keyspace.set("note:1", #"{"id":1,"title":"new","group":0,"rank":0,"place":[1,2,3]}"#)
+    try await node.keyspace.set("note:2", "new")
+    #expect(try await ids(notes.search("new")) == [1])
+    #expect(try await ids(notes.nearest(\.place, to: [0, 0])) == [])
     #expect(try snapshot.read { try $0.best(1, of: Note.search("old")).count } == 1)
   }
 
-  @Test func `a graph finds the nearest records that have not expired`() throws {
+  @Test func `a graph finds the nearest records that have not expired`() async throws {
     defer { node.stop() }
     struct Point: SearchableRecord {
       var id: Int, v: [Float]
       static let indexes: [RecordIndex<Point>] = []
       static let searchFields = [vector(\.v, dimension: 2, metric: .l2, algorithm: .hnsw(m: 4, efConstruction: 20))]
     }
-    let points: RecordCollection<Point> = node.collection(Point.self)
-    #expect(try points.nearest(\.v, to: [0, 0]).best(.max, skipping: .max).isEmpty)
-    try node.write { db in
+    let points: TernRecords<Point> = node.keyspace.records(Point.self)
+    #expect(try await points.nearest(\.v, to: [0, 0]).best(.max, skipping: .max).isEmpty)
+    try await node.keyspace.transaction { db in
       for id in 0..<100 {
         try db.insert(Point(id: id, v: id == 50 ? [] : [Float(id), 0]), expiresIn: id == 51 ? .milliseconds(1) : nil)
       }
     }
-    while try node.exists("point:51") { usleep(500) }
-    let hits: SearchHits<Point> = try points.nearest(\.v, to: [50.25, 0], efRuntime: .max).best(2)
+    while try await node.keyspace.exists("point:51") { usleep(500) }
+    let hits: SearchHits<Point> = try await points.nearest(\.v, to: [50.25, 0], efRuntime: .max).best(2)
     #expect(hits.map(\.record.id) == [49, 52] && hits.map(\.distance) == [1.5625, 3.0625] && hits.total == nil)
   }
 
-  @Test func `bad vectors, queries and declarations are refused`() throws {
+  @Test func `bad vectors, queries and declarations are refused`() async throws {
     defer { node.stop() }
     struct Bad: SearchableRecord {
       var id: Int, v: [Float]
@@ -211,24 +220,33 @@ private struct Report: Summarized {
     }
     let cases: [(String, String)] = [
       (
-        failure { try node.write { try $0.upsert(Note(id: 1, title: "", place: [1])) } },
+        await awaitedFailure {
+          try await node.keyspace.transaction { try $0.upsert(Note(id: 1, title: "", place: [1])) }
+        },
         "notEncodable: the record for 'note:1' has 1 numbers"
       ),
       (
-        failure { try node.write { try $0.upsert(Note(id: 1, title: "", place: [1, .nan])) } },
+        await awaitedFailure {
+          try await node.keyspace.transaction { try $0.upsert(Note(id: 1, title: "", place: [1, .nan])) }
+        },
         "notEncodable: the record for 'note:1' has NaN"
       ),
       (
-        failure { try notes.nearest(\.place, to: []).best(1) },
+        await awaitedFailure { try await notes.nearest(\.place, to: []).best(1) },
         "invalidQuery: a search of 'note' has 0 numbers instead of 2"
       ),
-      (failure { try notes.search("a", in: [\.rank]).best(1) }, "invalidQuery"),
-      (failure { try notes.search("a").best(0) }, "invalidQuery"),
-      (failure { try notes.search(String(repeating: "x", count: 5000)).best(1) }, "invalidQuery"),
+      (await awaitedFailure { try await notes.search("a", in: [\.rank]).best(1) }, "invalidQuery"),
+      (await awaitedFailure { try await notes.search("a").best(0) }, "invalidQuery"),
+      (await awaitedFailure { try await notes.search(String(repeating: "x", count: 5000)).best(1) }, "invalidQuery"),
       (
-        failure { try node.collection(Bad.self).nearest(\.v, to: []).best(1) }, "configuration: Bad has the dimension 0"
+        await awaitedFailure { try await node.keyspace.records(Bad.self).nearest(\.v, to: []).best(1) },
+        "configuration: Bad has the dimension 0"
       ),
-      (failure { try node.read { try $0.best(1, of: DocumentationSnippets.Article.search("a")) } }, "noIndex"),
+      (
+        await awaitedFailure {
+          try await node.keyspace.read { try $0.best(1, of: DocumentationSnippets.Article.search("a")) }
+        }, "noIndex"
+      ),
     ]
     for (error, start) in cases { #expect(error.hasPrefix(start)) }
   }

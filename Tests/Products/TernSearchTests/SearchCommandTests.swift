@@ -25,9 +25,10 @@ import Testing
   @Test func `options reach the engine, and replies become results`() throws {
     let node: Node = try runningNode()
     defer { node.stop() }
-    try node.ftCreate(indexName: "i", prefix: ["h:"], filter: "@n != 5", stopwords: [], schema: Self.schema)
-    try node.write { try Self.fill($0, 6) }
-    let page: SearchResults = try node.ftSearch(
+    let data: StandaloneKeyspace = try node.standalone()
+    try data.ftCreate(indexName: "i", prefix: ["h:"], filter: "@n != 5", stopwords: [], schema: Self.schema)
+    try data.write { try Self.fill($0, 6) }
+    let page: SearchResults = try data.ftSearch(
       index: "i", query: "bikes", limit: .init(offset: 1, count: 2), return: [.init(field: "n", alias: "number")],
       scorer: .bm25std,
       sortby: .init(field: "n", direction: .desc), timeout: .seconds(60), withscores: true)
@@ -35,12 +36,12 @@ import Testing
       page.total == 5 && page.hits.map(\.key) == ["h:3", "h:2"] && page.hits[0].fields == ["number": .bytes("3")])
     #expect(
       page.hits[0].score ?? 0 > 0 && failure { try page.hits[0].document(as: Int.self) }.hasPrefix("notConvertible"))
-    #expect(try node.ftSearch(index: "i", query: "bikes", nocontent: true, verbatim: true).total == 0)
-    let near: SearchResults = try node.ftSearch(
+    #expect(try data.ftSearch(index: "i", query: "bikes", nocontent: true, verbatim: true).total == 0)
+    let near: SearchResults = try data.ftSearch(
       index: "i", query: "@k:{$kind}=>[KNN $k @v $v AS d]", params: ["kind": "0", "k": 2, "v": [3.5, 0] as [Float]],
       sortby: "d")
     #expect(near.hits.map { $0.fields["d"]?.double } == [0.25, 2.25])
-    let groups: AggregateRows = try node.ftAggregate(
+    let groups: AggregateRows = try data.ftAggregate(
       index: "i", query: "*", load: ["n"],
       steps: [
         .filter("@n > 0"), .apply("@n * 10", as: "t"),
@@ -49,19 +50,19 @@ import Testing
       ])
     #expect(
       groups.rows.map { [$0["k"]?.integer, $0["count"]?.integer, $0["sum"]?.integer] } == [[1, 2, 40], [0, 2, 60]])
-    try node.ftAlter(indexName: "i", schema: [.geo("place")])
-    try node.ftAliasadd(alias: "a", index: "i")
-    try node.hset("h:0", field: "v", value: "short")
-    let info: SearchIndexInfo = try node.ftInfo(indexName: "a")
+    try data.ftAlter(indexName: "i", schema: [.geo("place")])
+    try data.ftAliasadd(alias: "a", index: "i")
+    try data.hset("h:0", field: "v", value: "short")
+    let info: SearchIndexInfo = try data.ftInfo(indexName: "a")
     #expect(
       info.name == "i" && info.on == .hash && info.prefixes == ["h:"] && info.documentCount == 4 && info.progress == nil
     )
     #expect(
       info.attributes.map(\.name) == ["title", "k", "n", "v", "place"] && info.failureCount == 1
         && info.lastFailure != nil)
-    #expect(try node.ftTagvals(index: "i", fieldName: "k") == ["0", "1"] && node.ftList() == ["i"])
-    try node.ftDropindex(indexName: "i", dd: true)
-    #expect(try node.ftList() == [] && !node.exists("h:1"))
+    #expect(try data.ftTagvals(index: "i", fieldName: "k") == ["0", "1"] && data.ftList() == ["i"])
+    try data.ftDropindex(indexName: "i", dd: true)
+    #expect(try data.ftList() == [] && !data.exists("h:1"))
   }
 
   @Test func `replies in RESP2 give the same results`() throws {
@@ -77,20 +78,20 @@ import Testing
   @Test func `the leader waits for a build, and continues a cursor that a snapshot has opened`() async throws {
     let node: Node = try runningNode()
     defer { node.stop() }
-    try node.write { try Self.fill($0, 4000) }
-    let leader: Leader = node.leader(within: .seconds(300))
-    try await leader.ftCreate(indexName: "i", schema: Self.schema)
-    #expect(try await leader.ftSearch(index: "i", query: "bike", timeout: .seconds(300)).total == 4000)
-    var page: AggregateRows = try await leader.ftAggregate(
+    try await node.keyspace.transaction { try Self.fill($0, 4000) }
+    let store: TernKeyspace = node.keyspace.with(timeLimit: .seconds(300))
+    try await store.ftCreate(indexName: "i", schema: Self.schema)
+    #expect(try await store.ftSearch(index: "i", query: "bike", timeout: .seconds(300)).total == 4000)
+    var page: AggregateRows = try await store.ftAggregate(
       index: "i", query: "w*|bike", load: ["*"], timeout: .seconds(300), withcursor: .init(count: 1500))
     var counts: [Int] = [page.rows.count]
     while let cursor: Int = page.cursor {
-      page = try await leader.ftCursorRead(index: "i", cursorId: cursor)
+      page = try await store.ftCursorRead(index: "i", cursorId: cursor)
       counts.append(page.rows.count)
     }
     #expect(counts == [1500, 1500, 1000])
     // The attempts under the lock count, too.
-    #expect(try await leader.ftInfo(indexName: "i").reply["number_of_uses"].integer ?? 0 > 2)
+    #expect(try await store.ftInfo(indexName: "i").reply["number_of_uses"].integer ?? 0 > 2)
   }
 
   @Test func `a replica and a client of another server send the commands there`() async throws {
@@ -100,11 +101,11 @@ import Testing
     let replica: Node = try runningNode([.json, .search], .init(replicaOf: .init(host: "127.0.0.1", port: port)))
     defer { replica.stop() }
     let client: RedisClusterKeyspace = try await RedisClusterKeyspace(["127.0.0.1:\(port)"], modules: [.json, .search])
-    try await replica.leader.ftCreate(indexName: "i", on: .json, schema: [.numeric("$[0]", as: "n")])
-    for (n, leader) in [replica.leader, client as any KeyspaceLeading].enumerated() {
-      try await leader.jsonSet("k\(n)", value: [n])
-      #expect(try await leader.jsonNumincrby("k\(n)", path: "$[0]", number: 10) == [Double(n + 10)])
-      let found: SearchResults = try await leader.ftSearch(
+    try await replica.keyspace.ftCreate(indexName: "i", on: .json, schema: [.numeric("$[0]", as: "n")])
+    for (n, store) in [replica.keyspace, client.keyspace].enumerated() {
+      try await store.jsonSet("k\(n)", value: [n])
+      #expect(try await store.jsonNumincrby("k\(n)", path: "$[0]", number: 10) == [Double(n + 10)])
+      let found: SearchResults = try await store.ftSearch(
         index: "i", query: "@n:[$n +inf]", params: ["n": n + 10], timeout: .seconds(300))
       #expect(try found.hits.map { try $0.document(as: [Int].self) } == [[n + 10]])
     }
@@ -113,21 +114,22 @@ import Testing
   @Test func `indexes and records are searchable after a failover`() async throws {
     let cluster: SimulatedCluster = SimulatedCluster(
       seed: 1, clients: 0, durability: .quorum, modules: [.json, .search])
-    let notes: RecordCollection<Note> = cluster.collection(Note.self)
-    try await cluster.leader().ftCreate(indexName: "i", on: .json, schema: [.text("$.title", as: "title")])
+    let notes: TernRecords<Note> = cluster.keyspace.records(Note.self)
+    try await cluster.keyspace.ftCreate(indexName: "i", on: .json, schema: [.text("$.title", as: "title")])
     for id in 1...2 {
       let note: Note = Note(id: id, title: "tern", place: [Float(id), 0])
       try await notes.insert(note)
-      try await cluster.leader().jsonSet("doc:\(id)", value: note)
+      try await cluster.keyspace.jsonSet("doc:\(id)", value: note)
       if id == 1 { #expect(cluster.crashPrimary() && cluster.run(for: .seconds(60), untilSettled: true)) }
     }
     #expect(
-      try cluster.ftSearch(index: "i", query: "tern").hits.map { try $0.document(as: Note.self).id }.sorted() == [1, 2])
+      try await cluster.keyspace.ftSearch(index: "i", query: "tern").hits.map { try $0.document(as: Note.self).id }
+        .sorted() == [1, 2])
     cluster.restartAll()
     cluster.advance(by: .seconds(5))
-    for name in cluster.nodeNames {
-      let own: RecordCollection<Note> = try cluster.collection(Note.self, on: name)
-      #expect(try await own.search("terns").nearest(\.place, to: [3, 0]).best(5, .leader).map(\.record.id) == [2, 1])
+    for instance in cluster.instances {
+      let own: TernRecords<Note> = instance.keyspace.records(Note.self)
+      #expect(try await own.search("terns").nearest(\.place, to: [3, 0]).best(5).map(\.record.id) == [2, 1])
     }
   }
 }

@@ -29,28 +29,28 @@ import Testing
     }
   }
 
-  private func withNode(_ body: @escaping @Sendable (Node) throws -> Void) async throws {
+  private func withNode(_ body: @escaping @Sendable (StandaloneKeyspace) throws -> Void) async throws {
     let node = try runningNode()
     defer { node.stop() }
-    try await onSmallStack { try body(node) }
+    try await onSmallStack { try body(node.standalone()) }
   }
 
   @Test(arguments: scripts.indices)
   func `the deepest scripts run`(index: Int) async throws {
-    try await withNode { node in
-      let reply = try node.execute(["EVAL", Self.scripts[index], "0"])
+    try await withNode { db in
+      let reply = try db.execute(["EVAL", Self.scripts[index], "0"])
       #expect(reply == .integer(1))
     }
   }
 
   @Test func `the deepest documents, paths, queries and expressions work`() async throws {
-    try await withNode { node in
+    try await withNode { db in
       let document = Self.nested("{\"a\":", "\"\(String(repeating: "x", count: 50_000))\"", "}", 126)
       let filter = Self.nested("(", "@n > 0", ")", 60)
-      _ = try node.execute([
+      _ = try db.execute([
         "FT.CREATE", "i", "PREFIX", "1", "h", "FILTER", filter, "SCHEMA", "n", "NUMERIC", "t", "TEXT",
       ])
-      _ = try node.execute(["FT.CREATE", "k", "ON", "JSON", "SCHEMA", "$..t", "AS", "t", "TEXT"])
+      _ = try db.execute(["FT.CREATE", "k", "ON", "JSON", "SCHEMA", "$..t", "AS", "t", "TEXT"])
       for words in [
         ["JSON.SET", "j", "$", document], ["JSON.MERGE", "j", "$", document], ["JSON.GET", "j", "INDENT", " ", "$..a"],
         ["JSON.GET", "j", "$[?" + Self.nested("(", "@.a =~ '\(Self.nested("(", "x", ")", 30))'", ")", 28) + "]"],
@@ -58,9 +58,9 @@ import Testing
         ["HSET", "h", "n", "1", "t", "word"],
         ["FT.AGGREGATE", "i", "*", "LOAD", "1", "n", "FILTER", filter],
       ] {
-        _ = try node.execute(words)
+        _ = try db.execute(words)
       }
-      #expect(try node.ftSearch(index: "i", query: Self.nested("(word ", "word", ")", 18)).hits.count == 1)
+      #expect(try db.ftSearch(index: "i", query: Self.nested("(word ", "word", ")", 18)).hits.count == 1)
     }
   }
 
@@ -74,7 +74,7 @@ import Testing
   }
 }
 
-extension Node {
+extension StandaloneKeyspace {
   fileprivate func execute(_ words: [String]) throws -> Reply {
     try execute(KeyspaceRequest(name: words[0], arguments: Array(words[1...])))
   }

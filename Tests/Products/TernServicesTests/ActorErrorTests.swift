@@ -33,46 +33,27 @@ private struct Stay: Record {
     failures += 1
   }
 
-  func call(leader: some KeyspaceLeading) async {
-    do { _ = try await leader.eval("return redis.error_reply('no')") } catch { failed() }
-    do { _ = try await leader.call(function: "absent") } catch { failed() }
-    do { _ = try await leader.get(hash) } catch { failed() }
-    do { _ = try await leader.get(hash, expiresIn: .seconds(9)) } catch { failed() }
-    do { _ = try await leader.set(Key<[Int]>("a"), [1], expiresIn: .seconds(-1)) } catch { failed() }
-    do { _ = try await leader.set(Key<Int>("a"), 1, expiresIn: .seconds(-1)) } catch { failed() }
-    do { _ = try await leader.update(hash) { $0 = [] } } catch { failed() }
-    do { _ = try await leader.transaction { _ in try refuse() } } catch { failed() }
-    do { _ = try await leader.transaction(once: "a") { _ in try refuse() } } catch { failed() }
-    do { _ = try await leader.transaction(once: "a") { _ -> Void in throw Refusal() } } catch { failed() }
-    do { _ = try await leader.migrate("a") { _ in throw Refusal() } } catch { failed() }
-  }
-
-  @available(*, deprecated)
-  func call(store: any KeyspaceTransacting) async {
-    do { _ = try await store.read(.leader) { _ in try refuse() } } catch { failed() }
-    do { _ = try await store.read(durability: .configured) { _ in try refuse() } } catch { failed() }
-    do { _ = try await store.write(durability: .configured) { _ in try refuse() } } catch { failed() }
-    do { _ = try await store.writeWithToken(durability: .configured) { _ in try refuse() } } catch { failed() }
+  func call(store: TernKeyspace) async {
+    do { _ = try await store.eval("return redis.error_reply('no')") } catch { failed() }
+    do { _ = try await store.call(function: "absent") } catch { failed() }
+    do { _ = try await store.get(hash) } catch { failed() }
+    do { _ = try await store.get(hash, expiresIn: .seconds(9)) } catch { failed() }
+    do { _ = try await store.set(Key<[Int]>("a"), [1], expiresIn: .seconds(-1)) } catch { failed() }
+    do { _ = try await store.set(Key<Int>("a"), 1, expiresIn: .seconds(-1)) } catch { failed() }
+    do { _ = try await store.update(hash) { $0 = [] } } catch { failed() }
+    do { _ = try await store.read { _ in try refuse() } } catch { failed() }
     do { _ = try await store.transaction { _ in try refuse() } } catch { failed() }
     do { _ = try await store.transaction(once: "a") { _ in try refuse() } } catch { failed() }
     do { _ = try await store.transaction(once: "a") { _ -> Void in throw Refusal() } } catch { failed() }
     do { _ = try await store.migrate("a") { _ in throw Refusal() } } catch { failed() }
   }
 
-  @available(*, deprecated)
   func call(node: Node) async throws {
-    let services = Services(node)
+    let services = Services(node.keyspace)
     let sessions = services.sessions("web", of: Int.self)
     let session = try await sessions.begin(0)
-    do { _ = try await node.leader.eval("return redis.error_reply('no')") } catch { failed() }
-    do { _ = try await node.leader.call(function: "absent") } catch { failed() }
-    do { _ = try await node.leader.get(hash) } catch { failed() }
-    do { _ = try await node.read(.leader) { _ in try refuse() } } catch { failed() }
-    do { _ = try await node.read(durability: .configured) { _ in try refuse() } } catch { failed() }
-    do { _ = try await node.write(durability: .configured) { _ in try refuse() } } catch { failed() }
-    do { _ = try await node.writeWithToken(durability: .configured) { _ in try refuse() } } catch { failed() }
     do {
-      _ = try await node.optimistic(watching: ["a"]) { _ in
+      _ = try await node.keyspace.optimistic(watching: ["a"]) { _ in
         try await refuseElsewhere()
       } write: { _, _ in
       }
@@ -82,7 +63,7 @@ private struct Stay: Record {
     do { _ = try await sessions.update(session) { $0 = try refuse() } } catch { failed() }
   }
 
-  func call(rooms: RecordCollection<Room>) async {
+  func call(rooms: TernRecords<Room>) async {
     let taken = Room(id: 1, number: 1)
     let broken = AsyncThrowingStream<Room, any Error> { $0.finish(throwing: Refusal()) }
     do { _ = try await rooms.insert { Room(id: $0, number: 1) } } catch { failed() }
@@ -107,23 +88,23 @@ private struct Stay: Record {
 }
 
 @Suite @MainActor struct ActorErrorTests {
-  @available(*, deprecated)
   @Test func `after an error, the caller continues on its actor, on every member`() async throws {
     let trio = try await VirtualTrio()
     _ = try await trio.leader()
-    for node in trio.all { _ = (Services(node), node.collection(Room.self), node.collection(Stay.self)) }
-    try await trio.all[0].transaction { db in
+    for node in trio.all {
+      _ = (Services(node.keyspace), node.keyspace.records(Room.self), node.keyspace.records(Stay.self))
+    }
+    try await trio.all[0].keyspace.transaction { db in
       try db.hset("hash", field: "a", value: 1)
       for id in 1...2 { try db.insert(Room(id: id, number: id)) }
       try db.insert(Stay(id: 1, room: 1))
     }
     for node in trio.all {
       let caller = Caller()
-      await caller.call(leader: node.leader)
-      await caller.call(store: node)
+      await caller.call(store: node.keyspace)
       try await caller.call(node: node)
-      await caller.call(rooms: node.collection(Room.self))
-      #expect(caller.failures == 40)
+      await caller.call(rooms: node.keyspace.records(Room.self))
+      #expect(caller.failures == 26)
     }
     await trio.stopAll()
   }

@@ -19,44 +19,40 @@ private actor Desk {
     calls += 1
   }
 
-  @available(*, deprecated)
   func use(node: Node) async throws {
-    try await node.write(durability: .configured) { _ in note() }
-    let token: ConsistencyToken = try await node.writeWithToken(durability: .configured) { _ in note() }.token
-    try await node.read(durability: .configured) { _ in note() }
-    try await read(on: node, token)
-    try await node.optimistic(watching: ["a"]) { _ in
+    try await read(on: node)
+    try await node.keyspace.optimistic(watching: ["a"]) { _ in
       note()
       return notes
     } write: { _, _ in
       note()
     }
-    #expect(try await node.leader.get(Key<Notes>("absent")) == nil)
+    #expect(try await node.keyspace.get(Key<Notes>("absent")) == nil)
   }
 
-  func read(on node: Node, _ token: ConsistencyToken) async throws {
+  func read(on node: Node) async throws {
+    let token = try #require(try await ConsistencyToken.ofWrites { try await node.keyspace.increment("a") }.token)
     for consistency: ReadConsistency in [.local, .leader, .after(token), .atMost(behind: .seconds(1))] {
-      try await node.read(consistency) { _ in note() }
+      try await node.keyspace.with(consistency: consistency).read { _ in note() }
     }
   }
 
-  @available(*, deprecated)
-  func use(store: any KeyspaceTransacting) async throws {
-    try await store.write(durability: .configured) { _ in note() }
-    _ = try await store.writeWithToken(durability: .configured) { _ in note() }
-    try await store.read(durability: .configured) { _ in note() }
-    try await store.read(.leader) { _ in note() }
+  func runClosures(in store: TernKeyspace) async throws {
+    try await store.transaction { _ in note() }
+    _ = try await ConsistencyToken.ofWrites { try await store.transaction { _ in note() } }
+    try await store.with(consistency: .local).read { _ in note() }
+    try await store.read { _ in note() }
   }
 
-  func use(leader: some KeyspaceLeading) async throws {
+  func useValues(in store: TernKeyspace) async throws {
     let key: Key<Notes> = "notes"
-    try await leader.set(key, notes)
-    try await leader.update(key) { stored in
+    try await store.set(key, notes)
+    try await store.update(key) { stored in
       note()
       stored?.count = calls
     }
-    #expect(try await leader.get(key)?.count == calls)
-    #expect(try await leader.eval("return ARGV[1]", args: arguments, as: Int.self) == 7)
+    #expect(try await store.get(key)?.count == calls)
+    #expect(try await store.eval("return ARGV[1]", args: arguments, as: Int.self) == 7)
   }
 
   func use(services: Services) async throws {
@@ -78,8 +74,8 @@ private actor Desk {
 
   /// Counts a call if the closure is cancelled.
   func loseLock(of node: Node, _ clock: VirtualClock) async throws {
-    try await Services(node).withLock("desk") { _ in
-      try node.delete("{tern:locks}:held:desk")
+    try await Services(node.keyspace).withLock("desk") { _ in
+      try node.standalone().delete("{tern:locks}:held:desk")
       do { try await clock.sleep(for: .seconds(60)) } catch { note() }
     }
   }
@@ -88,39 +84,35 @@ private actor Desk {
 @Suite struct ActorTests {
   private let clock: VirtualClock = VirtualClock()
 
-  @available(*, deprecated)
-  @Test func `closures of a node, its leader and its services use the state of an actor`() async throws {
+  @Test func `closures of a keyspace and of its services use the state of an actor`() async throws {
     let node: Node = try clock.startNode()
     defer { node.stop() }
     let desk: Desk = Desk()
     try await desk.use(node: node)
-    try await desk.use(store: node)
-    try await desk.use(leader: node.leader)
-    try await desk.use(services: Services(node))
-    #expect(await desk.calls == 18)
+    try await desk.runClosures(in: node.keyspace)
+    try await desk.useValues(in: node.keyspace)
+    try await desk.use(services: Services(node.keyspace))
+    #expect(await desk.calls == 15)
   }
 
-  @available(*, deprecated)
   @Test func `so do those of a simulated cluster`() async throws {
     let cluster: SimulatedCluster = SimulatedCluster(seed: 1, clients: 0, durability: .quorum)
     let desk: Desk = Desk()
-    try await desk.use(store: cluster)
-    try await desk.use(leader: cluster.leader())
+    try await desk.runClosures(in: cluster.keyspace)
+    try await desk.useValues(in: cluster.keyspace)
     #expect(await desk.calls == 5)
   }
 
-  @available(*, deprecated)
   @Test func `a closure returns to its actor after a follower has waited for the leader`() async throws {
     let trio: VirtualTrio = try await VirtualTrio()
     let follower: Node = try #require(trio[(try await trio.leader() + 1) % 3])
     let desk: Desk = Desk()
-    try await desk.use(leader: follower.leader)
-    try await desk.read(on: follower, try await follower.leader.runWithToken(.incr("a")).token)
+    try await desk.useValues(in: follower.keyspace)
+    try await desk.read(on: follower)
     #expect(await desk.calls >= 5)
     await trio.stopAll()
   }
 
-  @available(*, deprecated)
   @Test @MainActor func `closures use the state of the main actor`() async throws {
     let node: Node = try started()
     defer { node.stop() }
@@ -129,10 +121,10 @@ private actor Desk {
       MainActor.preconditionIsolated()
       notes.count += 1
     }
-    try await node.write(durability: .configured) { _ in note() }
-    try await node.read(.leader) { _ in note() }
-    try await node.leader.update(Key<Int>("a")) { _ in note() }
-    try await Services(node).withLock("a", lease: .seconds(3600)) { _ in note() }
+    try await node.keyspace.transaction { _ in note() }
+    try await node.keyspace.read { _ in note() }
+    try await node.keyspace.update(Key<Int>("a")) { _ in note() }
+    try await Services(node.keyspace).withLock("a", lease: .seconds(3600)) { _ in note() }
     #expect(notes.count == 4)
   }
 

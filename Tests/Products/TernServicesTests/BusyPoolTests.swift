@@ -36,7 +36,7 @@ struct BusyPoolTests {
   static func holdThroughHandover() async throws {
     let trio = try await VirtualTrio()
     let leader = try await trio.leader()
-    let everyone = trio.all.map { Services($0) }
+    let everyone = trio.all.map { Services($0.keyspace) }
     let (holder, rival) = (everyone[(leader + 1) % 3], everyone[(leader + 2) % 3])
     // Renewals that fall together are gathered.
     try await holder.withLock("a", lease: .seconds(5)) { _ in
@@ -61,7 +61,7 @@ struct BusyPoolTests {
     let clock = VirtualClock()
     let node = try clock.startNode()
     defer { node.stop() }
-    let (services, isCancelled) = (Services(node), Shared(false))
+    let (services, isCancelled) = (Services(node.keyspace), Shared(false))
     let outcome = await code {
       try await services.withLock("a") { _ in
         await withTaskCancellationHandler {
@@ -82,12 +82,12 @@ struct BusyPoolTests {
     let clock = VirtualClock()
     let node = try clock.startNode()
     defer { node.stop() }
-    let (services, barrier, blocked) = (Services(node), Barrier(), Shared(0))
+    let (services, barrier, blocked) = (Services(node.keyspace), Barrier(), Shared(0))
     let end = Task { try? await clock.sleep(for: .seconds(100)) }
     let losers = (0..<20).map { number in
       Task {
         try await services.withLock("\(number)", lease: .seconds(1)) { fence in
-          try node.delete(LockKeys.held(fence.lock))
+          try node.standalone().delete(LockKeys.held(fence.lock))
           await withTaskCancellationHandler {
             _ = await end.value
           } onCancel: {

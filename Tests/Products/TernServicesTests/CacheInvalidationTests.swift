@@ -14,7 +14,7 @@ import VirtualClock
   {
     let node = try clock.startNode()
     defer { node.stop() }
-    let cache = Services(node).cache("c", of: Int.self, lifetime: .seconds(60))
+    let cache = Services(node.keyspace).cache("c", of: Int.self, lifetime: .seconds(60))
     let runs = Shared(0)
     @Sendable func request() async -> Int? {
       try? await cache.value(for: "k", tags: ["t"]) {
@@ -40,8 +40,10 @@ import VirtualClock
   @Test func `an invalidation outlives the values of an instance with a longer lifetime`() async throws {
     let node = try clock.startNode()
     defer { node.stop() }
-    _ = try await Services(node).cache("c", of: Int.self, lifetime: .seconds(3600)).value(for: "k", tags: ["t"]) { 1 }
-    let cache = Services(node).cache("c", of: Int.self, lifetime: .seconds(1))
+    _ = try await Services(node.keyspace).cache("c", of: Int.self, lifetime: .seconds(3600)).value(
+      for: "k", tags: ["t"]
+    ) { 1 }
+    let cache = Services(node.keyspace).cache("c", of: Int.self, lifetime: .seconds(1))
     try await cache.invalidate(tag: "t")
     clock.moveWallClock(by: .seconds(600))
     #expect(try await cache.value(for: "k", tags: ["t"]) { 2 } == 2)
@@ -50,7 +52,7 @@ import VirtualClock
   @Test func `a computation that outlasts its invalidation is not stored`() async throws {
     let node = try clock.startNode()
     defer { node.stop() }
-    let cache = Services(node).cache("c", of: Int.self, lifetime: .seconds(60))
+    let cache = Services(node.keyspace).cache("c", of: Int.self, lifetime: .seconds(60))
     let first = try await cache.value(for: "k", tags: ["t"]) {
       try await cache.invalidate(tag: "t")
       clock.moveWallClock(by: .seconds(720))
@@ -63,10 +65,10 @@ import VirtualClock
   @Test func `an invalidation is not evicted`() async throws {
     let node = try clock.startNode(Node.Configuration(text: "maxmemory 4mb\nmaxmemory-policy volatile-ttl"))
     defer { node.stop() }
-    try await Services(node).cache("c", of: Int.self, lifetime: .seconds(60)).invalidate(tag: "t")
+    try await Services(node.keyspace).cache("c", of: Int.self, lifetime: .seconds(60)).invalidate(tag: "t")
     for number in 0..<100 {
-      try node.set("filler:\(number)", String(repeating: "x", count: 100_000), expiresIn: .seconds(3600))
+      try node.standalone().set("filler:\(number)", String(repeating: "x", count: 100_000), expiresIn: .seconds(3600))
     }
-    #expect(try node.read { $0.count < 100 && $0.exists("{tern:cache}:tag:c:t") })
+    #expect(try await node.keyspace.read { $0.count < 100 && $0.exists("{tern:cache}:tag:c:t") })
   }
 }

@@ -7,7 +7,7 @@ import Testing
     let node = try started()
     defer { node.stop() }
     let computations = Shared(0)
-    let caches = (0..<3).map { _ in Services(node).cache("a:b \u{0}", of: Int.self, lifetime: .seconds(60)) }
+    let caches = (0..<3).map { _ in Services(node.keyspace).cache("a:b \u{0}", of: Int.self, lifetime: .seconds(60)) }
     let values = try await withThrowingTaskGroup(of: Int.self) { group in
       for i in 0..<60 {
         group.addTask {
@@ -30,7 +30,7 @@ import Testing
   @Test func `a computation that fails throws its error, and nothing is stored`() async throws {
     let node = try started()
     defer { node.stop() }
-    let cache = Services(node).cache("c", of: Int.self, lifetime: .seconds(60))
+    let cache = Services(node.keyspace).cache("c", of: Int.self, lifetime: .seconds(60))
     await #expect(throws: PermanentFailure.self) { try await cache.value(for: "k") { throw PermanentFailure("no") } }
     #expect(try await cache.value(for: "k") { 2 } == 2)
   }
@@ -38,18 +38,18 @@ import Testing
   @Test func `a value that does not fit into memory leaves no lock behind`() async throws {
     let node = try started(Node.Configuration(text: "maxmemory 1"))
     defer { node.stop() }
-    let cache = Services(node).cache("c", of: String.self, lifetime: .seconds(60))
+    let cache = Services(node.keyspace).cache("c", of: String.self, lifetime: .seconds(60))
     let error = await #expect(throws: TernError.self) {
       try await cache.value(for: "k") { String(repeating: "x", count: 10_000) }
     }
     #expect(error?.serverCode == "OOM")
-    #expect(try node.read { !$0.exists(LockKeys.held(CacheKeys("c").lock("k"))) })
+    #expect(try await node.keyspace.read { !$0.exists(LockKeys.held(CacheKeys("c").lock("k"))) })
   }
 
   @Test func `values go with their tags, and one at a time`() async throws {
     let node = try started()
     defer { node.stop() }
-    let cache = Services(node).cache("c", of: Int.self, lifetime: .seconds(60))
+    let cache = Services(node.keyspace).cache("c", of: Int.self, lifetime: .seconds(60))
     func read(_ key: String, _ tags: [String], _ value: Int) async throws -> Int {
       try await cache.value(for: key, tags: tags) { value }
     }
@@ -73,7 +73,7 @@ import Testing
   @Test func `a value whose data change while it is computed is not kept`() async throws {
     let node = try started()
     defer { node.stop() }
-    let cache = Services(node).cache("c", of: Int.self, lifetime: .seconds(60))
+    let cache = Services(node.keyspace).cache("c", of: Int.self, lifetime: .seconds(60))
     let first = try await cache.value(for: "k", tags: ["t"]) {
       try await cache.invalidate(tag: "t")
       return 1
@@ -85,7 +85,7 @@ import Testing
   @Test func `a value in use is computed again before it expires, and requests do not wait for it`() async throws {
     let node = try started()
     defer { node.stop() }
-    let cache = Services(node).cache("c", of: Int.self, lifetime: .seconds(60), refresh: .seconds(60))
+    let cache = Services(node.keyspace).cache("c", of: Int.self, lifetime: .seconds(60), refresh: .seconds(60))
     let refreshed = Shared(false)
     #expect(try await cache.value(for: "k") { 1 } == 1)
     var values: [Int] = []

@@ -31,17 +31,17 @@ import VirtualClock
     let node = try clock.startNode()
     defer { node.stop() }
     let lines = Shared<[String]>([])
-    let feed = task("feed", Services(node, logger: Logger(label: "test") { _ in Lines(lines: lines) }), clock)
+    let feed = task("feed", Services(node.keyspace, logger: Logger(label: "test") { _ in Lines(lines: lines) }), clock)
     let key = LockKeys.held("feed")
     for _ in 0..<3 {
       let service = Task { try await feed.run() }
       try await clock.wait(for: "the task") { !running.value.isEmpty }
       #expect(try await !feed.resume())
       // A process that dies leaves its lock as it is.
-      let lock = try #require(try node.get(key, as: Bytes.self))
+      let lock = try #require(try node.standalone().get(key, as: Bytes.self))
       service.cancel()
       try await service.value
-      try node.set(key, lock)
+      try node.standalone().set(key, lock)
     }
     let service = Task { try await feed.run() }
     try await clock.sleep(for: .seconds(10))
@@ -58,7 +58,7 @@ import VirtualClock
   @Test func `suspects start one at a time, and run only while the cluster can lose their instance`() async throws {
     let trio = try await VirtualTrio()
     let leader = try await trio.leader()
-    let services = trio.all.map { Services($0) }[leader]
+    let services = trio.all.map { Services($0.keyspace) }[leader]
     for name: Bytes in ["a", "b"] { _ = try await services.run(TakeLock(lock: name, owner: "dead", lease: 5000)) }
     await trio.stop((leader + 1) % 3)
     let tasks = ["a", "b"].map { name in Task { try await task(name, services, trio.clock).run() } }

@@ -53,25 +53,25 @@ struct Lines: LogHandler {
   @Test func `records and sessions lose nothing while two versions run side by side`() async throws {
     let cluster: SimulatedCluster = SimulatedCluster(seed: 1, clients: 0, durability: .quorum, storage: .always)
     cluster.register(V1.Visit.self)
-    let services: Services = Services(cluster)
+    let services: Services = Services(cluster.keyspace)
     let (old, new) = (services.sessions("web", of: V1.Account.self), services.sessions("web", of: V2.Account.self))
     let id: String = try await old.begin(V1.Account(visits: 0))
     let key: Key<V2.Account> = "account"
-    try await cluster.leader().set(Key<V1.Account>("account"), V1.Account(visits: 0))
+    try await cluster.keyspace.set(Key<V1.Account>("account"), V1.Account(visits: 0))
     try await cluster.deploy(SimulatedProgram(V2.Visit.self)) { _ in
-      try await cluster.leader().update(key) { $0?.credit += 1 }
-      try cluster.leader().run(V2.Visit())
+      try await cluster.keyspace.update(key) { $0?.credit += 1 }
+      try await cluster.keyspace.run(V2.Visit())
       try await new.update(id) { $0.credit += 1 }
       let account: V1.Account = try #require(try await old.update(id) { $0.visits += 1 })
       try await old.set(id, account)
     }
-    #expect(try await cluster.leader().get(key) == V2.Account(visits: 3, credit: 6))
+    #expect(try await cluster.keyspace.get(key) == V2.Account(visits: 3, credit: 6))
     #expect(try await new.use(id) == V2.Account(visits: 3, credit: 6))
   }
 
   @Test func `jobs of both versions run once, in their first attempt, throughout a deploy`() async throws {
     let cluster: SimulatedCluster = SimulatedCluster(seed: 2, clients: 0, durability: .quorum, storage: .always)
-    let services: Services = Services(cluster)
+    let services: Services = Services(cluster.keyspace)
     let (old, new) = (services.jobs(V1.Mail.self), services.jobs(V2.Mail.self))
     let sent: Shared<[String]> = Shared([])
     func work(_ worker: JobWorker<some Job>, until isDone: (JobCounts) -> Bool) async throws {
@@ -105,17 +105,20 @@ struct Lines: LogHandler {
     let node: Node = try clock.startNode()
     defer { node.stop() }
     let lines: Shared<[String]> = Shared([])
-    let mails: JobQueue<V1.Mail> = Services(node, logger: Logger(label: "test") { _ in Lines(lines: lines) }).jobs(
-      V1.Mail.self)
-    let id: Int = try node.write { db in try AddJob(queue: "Mail", job: #"{"to":7}"#).run(db) }
+    let mails: JobQueue<V1.Mail> = Services(node.keyspace, logger: Logger(label: "test") { _ in Lines(lines: lines) })
+      .jobs(
+        V1.Mail.self)
+    let id: Int = try await node.keyspace.transaction { db in try AddJob(queue: "Mail", job: #"{"to":7}"#).run(db) }
     let task: Task<Void, any Error> = Task { try await mails.worker { _, _ in }.run() }
     defer { task.cancel() }
     try await clock.sleep(for: .seconds(5))
     let reason: String = "this is not a valid Mail: to: expected String, found a number"
     #expect(lines.value == ["job 1 waits for an instance that can read it, for 24 hours at most: " + reason])
     // One request fetches the job, and one returns it.
-    let syncs: Substring? = try node.command("INFO", "commandstats").string?.split(separator: "jobs.sync:calls=").last?
-      .prefix { $0 != "," }
+    let syncs: Substring? = try await node.keyspace.command("INFO", "commandstats").string?.split(
+      separator: "jobs.sync:calls="
+    ).last?
+    .prefix { $0 != "," }
     #expect((4..<60).contains(syncs.flatMap { Int($0) } ?? 0))
     #expect(try await mails.counts().dead == 0)
     clock.moveWallClock(by: .seconds(24 * 3600))
@@ -134,7 +137,8 @@ struct Lines: LogHandler {
     try node.start()
     defer { node.stop() }
     let (old, new) = (
-      Services(node).sessions("web", of: V1.Mail.self), Services(node).sessions("web", of: V2.Mail.self)
+      Services(node.keyspace).sessions("web", of: V1.Mail.self),
+      Services(node.keyspace).sessions("web", of: V2.Mail.self)
     )
     let id: String = try await new.begin(V2.Mail(migrating: V1.Mail(to: "ada")))
     #expect(try await old.use(id) == nil)

@@ -12,9 +12,9 @@ import VirtualClock
   @Test func `a lock stays with its holder while the leader changes`() async throws {
     let trio: VirtualTrio = try await VirtualTrio()
     let leader: Int = try await trio.leader()
-    let holder: Services = Services(try #require(trio[(leader + 1) % 3]))
-    let rival: Services = Services(try #require(trio[(leader + 2) % 3]))
-    _ = Services(try #require(trio[leader]))
+    let holder: Services = Services(try #require(trio[(leader + 1) % 3]).keyspace)
+    let rival: Services = Services(try #require(trio[(leader + 2) % 3]).keyspace)
+    _ = Services(try #require(trio[leader]).keyspace)
     let first: Int = try await holder.withLock("a") { fence in
       await trio.stop(leader)
       #expect(await code { try await rival.withLock("a", waiting: .seconds(25)) { _ in } } == .locked)
@@ -29,7 +29,7 @@ import VirtualClock
     let leader: Int = try await trio.leader()
     let times: Shared<[Duration]> = Shared([])
     let outcome: TernError.Code? = await code {
-      try await Services(try #require(trio[leader])).withLock("a", lease: .seconds(10)) { _ in
+      try await Services(try #require(trio[leader]).keyspace).withLock("a", lease: .seconds(10)) { _ in
         for other in 1...2 { await trio.stop((leader + other) % 3) }
         times.change { $0.append(trio.clock.now) }
         try? await trio.clock.sleep(for: .seconds(60))
@@ -45,7 +45,7 @@ import VirtualClock
   @Test func `without a leader, recurring tasks stop within seconds`() async throws {
     let trio: VirtualTrio = try await VirtualTrio()
     let leader: Int = try await trio.leader()
-    let everyone: [Services] = trio.all.map { Services($0) }
+    let everyone: [Services] = trio.all.map { Services($0.keyspace) }
     let runs: Shared<Int> = Shared(0)
     let tasks: [RecurringTask] = ["a", "b", "c"].map { name in
       everyone[(leader + 1) % 3].recurring(name, .every(.seconds(3600))) { _, _ in runs.change { $0 += 1 } }
@@ -65,7 +65,7 @@ import VirtualClock
   @Test func `a job that outlasts the leader runs once`() async throws {
     let trio: VirtualTrio = try await VirtualTrio()
     let leader: Int = try await trio.leader()
-    let queues: [JobQueue<Report>] = trio.all.map { Services($0).jobs(Report.self) }
+    let queues: [JobQueue<Report>] = trio.all.map { Services($0.keyspace).jobs(Report.self) }
     let attempts: Shared<[Int]> = Shared([])
     let workers: [Task<Void, any Error>] = (1...2).map { other in
       let worker: JobWorker<Report> = queues[(leader + other) % 3].worker(lease: .seconds(10)) { _, job in

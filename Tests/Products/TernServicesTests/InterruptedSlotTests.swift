@@ -66,7 +66,7 @@ import VirtualClock
   func `the slot of a lost instance starts again, unless it may start at most once`(isLeader: Bool) async throws {
     let trio: VirtualTrio = try await VirtualTrio()
     let lost: Int = (try await trio.leader() + (isLeader ? 0 : 1)) % 3
-    let everyone: [Services] = trio.all.map { Services($0) }
+    let everyone: [Services] = trio.all.map { Services($0.keyspace) }
     let tasks: Tasks = Tasks(trio.clock)
     let running: Task<Void, Never> = tasks.run(on: everyone[lost])
     try await tasks.waitForSlots(1)
@@ -74,7 +74,7 @@ import VirtualClock
     running.cancel()
     // The slots are suspects, and wait until the cluster can lose an instance again.
     try await trio.start(lost)
-    _ = Services(try #require(trio[lost]))
+    _ = Services(try #require(trio[lost]).keyspace)
     try await tasks.expectGuarantees(continuingOn: everyone[(lost + 1) % 3])
     await running.value
     await trio.stopAll()
@@ -85,18 +85,19 @@ import VirtualClock
     let node: Node = try clock.startNode()
     defer { node.stop() }
     let tasks: Tasks = Tasks(clock)
-    let running: Task<Void, Never> = tasks.run(on: Services(node))
+    let running: Task<Void, Never> = tasks.run(on: Services(node.keyspace))
     try await tasks.waitForSlots(1)
     running.cancel()
     await running.value
-    try await tasks.expectGuarantees(continuingOn: Services(node))
+    try await tasks.expectGuarantees(continuingOn: Services(node.keyspace))
   }
 
   @Test func `a slot that throws starts again, unless it may start at most once`() async throws {
     let clock: VirtualClock = VirtualClock()
     let node: Node = try clock.startNode()
     defer { node.stop() }
-    try await Tasks(clock) { throw TernError(.other, "no paper") }.expectGuarantees(continuingOn: Services(node))
+    try await Tasks(clock) { throw TernError(.other, "no paper") }.expectGuarantees(
+      continuingOn: Services(node.keyspace))
   }
 
   @Test func `earlier releases and this one read each other's rules`() throws {

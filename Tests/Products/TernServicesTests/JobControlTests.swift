@@ -19,7 +19,7 @@ import VirtualClock
     let trio = try await VirtualTrio()
     let number = try await trio.leader()
     let leader = try #require(trio[number])
-    let services = trio.all.map { Services($0) }[(number + 1) % 3]
+    let services = trio.all.map { Services($0.keyspace) }[(number + 1) % 3]
     let (renders, parcels) = (services.jobs(Render.self), services.jobs(Parcel.self))
     for _ in 0..<2 { try await renders.enqueue(Render()) }
     try await services.takeJobs(of: "Render", count: 1, lease: 3_600_000)
@@ -34,9 +34,9 @@ import VirtualClock
       Task { try await services.recurring("rare", .every(.seconds(1 << 32))) { _, _ in }.run() },
     ]
     try await trio.clock.sleep(for: .seconds(1))
-    var changes = try leader.changes().makeAsyncIterator()
+    var changes = try await leader.keyspace.with(consistency: .local).changes().makeAsyncIterator()
     try await trio.clock.sleep(for: .seconds(11))
-    try await leader.leader.set("end", 1)
+    try await leader.keyspace.set("end", 1)
     let first = try await changes.next()
     #expect(first?.key == "end" && runs.value == 0)
     try await often.resume()
@@ -49,7 +49,7 @@ import VirtualClock
   @Test func `a follower's worker is woken by a job, also after a failover`() async throws {
     let trio = try await VirtualTrio()
     let leader = try await trio.leader()
-    let queue = trio.all.map { Services($0) }[(leader + 1) % 3].jobs(Render.self)
+    let queue = trio.all.map { Services($0.keyspace) }[(leader + 1) % 3].jobs(Render.self)
     let runs = Shared(0)
     let task = Task { try await queue.worker { _, _ in runs.change { $0 += 1 } }.run() }
     for round in 1...4 {
@@ -72,24 +72,24 @@ import VirtualClock
   private func control<Work: Job>(_ work: Work) async throws {
     let node = try clock.startNode()
     defer { node.stop() }
-    let queue = Services(node).jobs(Work.self)
+    let queue = Services(node.keyspace).jobs(Work.self)
     let completions = Shared<[TernError.Code?]>([])
     let worker = queue.worker { _, job in
       try? await clock.sleep(for: .seconds(3600))
-      let outcome = await code { try node.write { try $0.complete(job.ticket) } }
+      let outcome = await code { try node.standalone().write { try $0.complete(job.ticket) } }
       completions.change { $0.append(outcome) }
     }
     let task = Task { try await worker.run() }
-    #expect(try node.command("JOBS.PAUSE", Work.queue).integer == 1)
+    #expect(try await node.keyspace.command("JOBS.PAUSE", Work.queue).integer == 1)
     let id = try await queue.enqueue(work)
     try await clock.sleep(for: .seconds(4))
     #expect(try await queue.isPaused())
     #expect(try await queue.state(of: id) == .waiting)
-    #expect(try node.command("JOBS.RESUME", Work.queue).integer == 1)
+    #expect(try await node.keyspace.command("JOBS.RESUME", Work.queue).integer == 1)
     try await clock.wait(for: "the start") { try await queue.state(of: id) == .running(progress: nil) }
     try await clock.sleep(for: .milliseconds(10))
-    #expect(try node.command("JOBS.ABORT", Work.queue, id).integer == 1)
-    try await clock.wait(for: "only the counter to stay") { try node.keys(pattern: "*").count == 1 }
+    #expect(try await node.keyspace.command("JOBS.ABORT", Work.queue, id).integer == 1)
+    try await clock.wait(for: "only the counter to stay") { try node.standalone().keys(pattern: "*").count == 1 }
     #expect(completions.value == [.jobLost])
     task.cancel()
     try await task.value
@@ -98,7 +98,7 @@ import VirtualClock
   @Test func `an aborted job counts for the limit until it has ended`() async throws {
     let node = try clock.startNode()
     defer { node.stop() }
-    let queue = Services(node).jobs(Render.self)
+    let queue = Services(node.keyspace).jobs(Render.self)
     for _ in 0..<2 { try await queue.enqueue(Render()) }
     let events = Shared<[Int]>([])
     let worker = queue.worker { _, job in
@@ -120,7 +120,7 @@ import VirtualClock
   func `a job over its time limit is tried again, unless it does not end`(ends: Bool) async throws {
     let node = try clock.startNode()
     defer { node.stop() }
-    let queue = Services(node).jobs(Render.self)
+    let queue = Services(node.keyspace).jobs(Render.self)
     for _ in 0..<2 { try await queue.enqueue(Render()) }
     let hang = Task { try await clock.sleep(for: .seconds(3600)) }
     defer { hang.cancel() }
@@ -139,7 +139,7 @@ import VirtualClock
   @Test func `a handler that swallows the cancellation of a shutdown does not finish its job`() async throws {
     let node = try clock.startNode()
     defer { node.stop() }
-    let queue = Services(node).jobs(Render.self)
+    let queue = Services(node.keyspace).jobs(Render.self)
     try await queue.enqueue(Render())
     let hasStarted = Shared(false)
     let worker = queue.worker { _, _ in

@@ -34,7 +34,7 @@ private struct Refusal: Error {}
   @Test func `jobs run by priority, then in their order, and after their delay`() async throws {
     let node = try clock.startNode()
     defer { node.stop() }
-    let mails = Services(node).jobs(Mail.self)
+    let mails = Services(node.keyspace).jobs(Mail.self)
     let delayed = try await mails.enqueue(Mail(to: "delayed"), delay: .milliseconds(100))
     for name in ["a", "b", "c"] { try await mails.enqueue(Mail(to: name)) }
     try await mails.enqueue(Mail(to: "low"), priority: -5)
@@ -48,21 +48,21 @@ private struct Refusal: Error {}
     #expect(log.value == ["high", "a", "b", "c", "low", "delayed"])
     #expect(try await mails.state(of: delayed) == nil)
     // Only the counter stays.
-    #expect(try node.keys(pattern: "*") == ["{tern:jobs}:number:Mail"])
+    #expect(try await node.keyspace.keys(pattern: "*") == ["{tern:jobs}:number:Mail"])
   }
 
   @Test func `a job is enqueued with the rest of its transaction, or not at all`() async throws {
     let node = try clock.startNode()
     defer { node.stop() }
-    let mails = Services(node).jobs(Mail.self)
+    let mails = Services(node.keyspace).jobs(Mail.self)
     #expect(throws: Refusal.self) {
-      try node.write { db in
+      try node.standalone().write { db in
         try db.enqueue(Mail(to: "ada"))
         throw Refusal()
       }
     }
     #expect(try await mails.counts() == JobCounts())
-    try node.write { db in
+    try await node.keyspace.transaction { db in
       try db.set("order:1", "pen")
       try db.enqueue(Mail(to: "ada"))
     }
@@ -72,7 +72,7 @@ private struct Refusal: Error {}
   @Test func `a job that fails is tried again, and is a dead letter in the end, which can be revived`() async throws {
     let node = try clock.startNode()
     defer { node.stop() }
-    let mails = Services(node).jobs(Mail.self)
+    let mails = Services(node.keyspace).jobs(Mail.self)
     let id = try await mails.enqueue(Mail(to: "ada"), priority: 3, unique: "ada")
     let attempts = Shared<[Int]>([])
     let failing = mails.worker { _, job in
@@ -97,7 +97,7 @@ private struct Refusal: Error {}
   @Test func `after a permanent failure, a job is not tried again`() async throws {
     let node = try clock.startNode()
     defer { node.stop() }
-    let mails = Services(node).jobs(Mail.self)
+    let mails = Services(node.keyspace).jobs(Mail.self)
     try await mails.enqueue(Mail(to: "nobody"))
     let attempts = Shared(0)
     let worker = mails.worker { _, _ in
@@ -115,7 +115,7 @@ private struct Refusal: Error {}
   @Test func `no more jobs run than the limit of the whole cluster, and all keep their names`() async throws {
     let node = try clock.startNode()
     defer { node.stop() }
-    let imports = Services(node).jobs(Import.self)
+    let imports = Services(node.keyspace).jobs(Import.self)
     for number in 0..<20 { try await imports.enqueue(Import(number: number)) }
     let (running, most, done) = (Shared(0), Shared(0), Shared<Set<Int>>([]))
     @Sendable func run(_ job: Import, _: JobContext) async throws {
@@ -138,13 +138,13 @@ private struct Refusal: Error {}
   @Test func `the writes of a job are undone if another worker has taken it`() async throws {
     let node = try clock.startNode()
     defer { node.stop() }
-    let mails = Services(node).jobs(Mail.self)
+    let mails = Services(node.keyspace).jobs(Mail.self)
     try await mails.enqueue(Mail(to: "ada"))
     let tickets = Shared<[JobTicket]>([])
     let worker = mails.worker { _, job in
       try await job.report("half")
       #expect(try await mails.state(of: job.id) == .running(progress: "half"))
-      try node.write { db in
+      try node.standalone().write { db in
         try db.complete(job.ticket)
         try db.increment("sent")
       }
@@ -153,19 +153,19 @@ private struct Refusal: Error {}
     try await work(worker) { tickets.value.count == 1 }
     let ticket = try #require(tickets.value.first)
     let again = await code {
-      try node.write { db in
+      try node.standalone().write { db in
         try db.increment("sent")
         try db.complete(ticket)
       }
     }
     #expect(again == .jobLost)
-    #expect(try node.get("sent", as: Int.self) == 1)
+    #expect(try await node.keyspace.get("sent", as: Int.self) == 1)
   }
 
   @Test func `a shutdown lets jobs end in time, and gives the others back`() async throws {
     let node = try clock.startNode()
     defer { node.stop() }
-    let mails = Services(node).jobs(Mail.self)
+    let mails = Services(node.keyspace).jobs(Mail.self)
     try await mails.enqueue(Mail(to: "quick"))
     try await mails.enqueue(Mail(to: "slow"))
     let (begun, ended) = (Shared(0), Shared<[String]>([]))
@@ -190,11 +190,11 @@ private struct Refusal: Error {}
   @Test func `a worker does not leave with a job whose delivery was lost`() throws {
     let node = try clock.startNode()
     defer { node.stop() }
-    let id = try node.write { db in try AddJob(queue: "q", job: "a").run(db) }
+    let id = try node.standalone().write { db in try AddJob(queue: "q", job: "a").run(db) }
     var machine = WorkerMachine(.init(queue: "q"), worker: "ada")
     func exchange(isLost: Bool = false) throws -> [Int]? {
       guard let request = machine.request(at: .zero, mayHaveJobs: true) else { return nil }
-      let answer = try node.write { db in try request.run(db) }
+      let answer = try node.standalone().write { db in try request.run(db) }
       if isLost { machine.failed(isOutcomeUnknown: true) }
       return (isLost ? answer.jobs : machine.answered(answer, to: request, sentAt: .zero, at: .zero))?.map(\.id)
     }
@@ -203,7 +203,7 @@ private struct Refusal: Error {}
     #expect(try exchange() == [id] && !machine.hasLeft)
     machine.ended(JobResult(id: id, attempt: 1, ending: .returned), as: "ada")
     #expect(try exchange() == [] && machine.hasLeft)
-    #expect(try node.write { db in try CountJobs(queue: "q").run(db) }.waiting == 1)
+    #expect(try node.standalone().write { db in try CountJobs(queue: "q").run(db) }.waiting == 1)
   }
 
   @Test func `a worker that was given up and joins again does not look silent`() async throws {
@@ -213,7 +213,9 @@ private struct Refusal: Error {}
       SyncJobs(queue: "q", worker: "ada", lease: 1000), SyncJobs(queue: "q", worker: "bob", lease: 1000)
     )
     (ada.joins, bob.joins, bob.asksForWorkers) = (true, true, true)
-    func ask(_ request: SyncJobs) throws -> [OtherWorker] { try node.write { db in try request.run(db).workers } }
+    func ask(_ request: SyncJobs) throws -> [OtherWorker] {
+      try node.standalone().write { db in try request.run(db).workers }
+    }
     _ = try ask(ada)
     let seen = try ask(bob)
     bob.abandoned = seen
@@ -226,10 +228,10 @@ private struct Refusal: Error {}
     #expect(found.map(\.name) == ["ada"] && found != seen)
   }
 
-  @Test func `a hundred thousand waiting jobs slow nothing down`() throws {
+  @Test func `a hundred thousand waiting jobs slow nothing down`() async throws {
     let node = try clock.startNode()
     defer { node.stop() }
-    try node.write { db in
+    try node.standalone().write { db in
       for number in 0..<100_000 {
         _ = try AddJob(queue: "q", job: Bytes(number), delay: number % 2 == 0 ? 1 << 40 : nil).run(db)
       }
@@ -238,10 +240,10 @@ private struct Refusal: Error {}
     var request = SyncJobs(queue: "q", worker: "w", lease: 1000)
     request.joins = true
     request.wanted = 2
-    let before = try node.snapshot().logOffset
-    let answer = try node.write { db in try request.run(db) }
+    let before = try await node.keyspace.snapshot().logOffset
+    let answer = try node.standalone().write { db in try request.run(db) }
     #expect(answer.jobs.map(\.payload) == ["1", "3"])
-    #expect(try node.snapshot().logOffset - before < 1000)
+    #expect(try await node.keyspace.snapshot().logOffset - before < 1000)
   }
 
   @Test func `pauses double, are spread, and have an end`() {

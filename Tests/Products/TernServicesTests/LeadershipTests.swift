@@ -13,7 +13,7 @@ import VirtualClock
     defer { node.stop() }
     let (running, most, tokens) = (Shared(0), Shared(0), Shared<[Int]>([]))
     let tasks = (0..<3).map { _ in
-      Services(node).leading("mail \u{0}", lease: .seconds(5)) { fence in
+      Services(node.keyspace).leading("mail \u{0}", lease: .seconds(5)) { fence in
         let count = running.change { count -> Int in
           count += 1
           return count
@@ -37,7 +37,7 @@ import VirtualClock
     let node = try clock.startNode()
     defer { node.stop() }
     let state = Shared("")
-    let leading = Services(node).leading("mail") { _ in
+    let leading = Services(node.keyspace).leading("mail") { _ in
       state.change { $0 = "running" }
       do { try await clock.sleep(for: .seconds(600)) } catch { state.change { $0 = "cancelled" } }
     }
@@ -47,6 +47,6 @@ import VirtualClock
     await group.triggerGracefulShutdown()
     try await task.value
     #expect(state.value == "cancelled")
-    try await Services(node).withLock("mail", waiting: .zero) { _ in }
+    try await Services(node.keyspace).withLock("mail", waiting: .zero) { _ in }
   }
 }

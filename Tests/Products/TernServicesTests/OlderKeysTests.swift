@@ -27,9 +27,9 @@ import VirtualClock
     let folder: TemporaryDirectory = try TemporaryDirectory(dataFiles: "\(version)/\(name)")
     self.folder.change { $0 = folder }
     let node: Node = try clock.startNode(.init(directory: folder.path, persistence: .appendOnly(.everySecond)))
-    let services: Services = Services(node)
-    let writtenAt: Int = try #require(try node.get("written-at", as: Int.self))
-    let now: Int64 = try node.read { $0.unixMilliseconds }
+    let services: Services = Services(node.keyspace)
+    let writtenAt: Int = try #require(try node.standalone().get("written-at", as: Int.self))
+    let now: Int64 = try node.standalone().read { $0.unixMilliseconds }
     clock.moveWallClock(by: .seconds(writtenAt) - .milliseconds(now))
     return (node, services)
   }
@@ -55,7 +55,7 @@ import VirtualClock
   func `a recurring task repeats its interrupted slot, and runs the missed ones`(version: String) async throws {
     let (node, services) = try start(version, folder: "accounts")
     defer { node.stop() }
-    let interrupted = try #require(try node.get("written-at", as: Int.self))
+    let interrupted = try #require(try await node.keyspace.get("written-at", as: Int.self))
     // The lease of the interrupted run is over.
     clock.moveWallClock(by: .seconds(20))
     let slots = Shared<[Int]>([])
@@ -72,7 +72,7 @@ import VirtualClock
   @Test func `a recurring task with a new schedule has missed only the slots of both`() async throws {
     let (node, services) = try start("ede58a99", folder: "projects")
     defer { node.stop() }
-    let last = try #require(try node.get("written-at", as: Int.self))
+    let last = try #require(try await node.keyspace.get("written-at", as: Int.self))
     clock.moveWallClock(by: .seconds(20))
     let slots = Shared<[Int]>([])
     let report = services.recurring("report", .every(.seconds(1)), missed: .runAll) { slot, _ in
@@ -103,7 +103,7 @@ import VirtualClock
     let (node, services) = try start(version)
     defer { node.stop() }
     #expect(await code { try await services.withLock("report", waiting: .seconds(15)) { _ in } } == .locked)
-    let old: Int = try #require(try node.get("token", as: Int.self))
+    let old: Int = try #require(try await node.keyspace.get("token", as: Int.self))
     #expect(try await services.withLock("report") { $0.token } > old)
   }
 
@@ -112,7 +112,7 @@ import VirtualClock
   ) async throws {
     let (node, services) = try start(version)
     defer { node.stop() }
-    let id: String = try #require(try node.get("session", as: String.self))
+    let id: String = try #require(try await node.keyspace.get("session", as: String.self))
     #expect(try await services.sessions("web", of: String.self).use(id) == "ada")
     let prices: Cache<Int> = services.cache("prices", of: Int.self, lifetime: .seconds(60))
     #expect(try await prices.value(for: "pen", tags: ["shop"]) { 8 } == 7)

@@ -28,10 +28,10 @@ import VirtualClock
   {
     let node = try clock.startNode()
     defer { node.stop() }
-    let queue = Services(node).jobs(Delivery.self)
+    let queue = Services(node.keyspace).jobs(Delivery.self)
     for _ in 0..<60 { try await queue.enqueue(Delivery(item: "busy")) }
     for number in 0..<9 { try await queue.enqueue(Delivery(item: "item \(number)")) }
-    try await Services(node).jobs(FormerDelivery.self).enqueue(FormerDelivery(item: "former"))
+    try await Services(node.keyspace).jobs(FormerDelivery.self).enqueue(FormerDelivery(item: "former"))
     let state = Mutex((running: 0, most: 0, done: [String]()))
     let worker = queue.worker(concurrency: 3) { [clock] delivery, _ in
       state.withLock {
@@ -47,7 +47,7 @@ import VirtualClock
     let run = Task { try await worker.run() }
     try await clock.wait(for: "all are done") { state.withLock { $0.done.count == 70 } }
     #expect(state.withLock { $0.most == 3 && $0.done.suffix(30).allSatisfy { $0 == "busy" } })
-    try await clock.wait(for: "it has left all parts") { try node.keys(pattern: "*:workers:*").isEmpty }
+    try await clock.wait(for: "it has left all parts") { try node.standalone().keys(pattern: "*:workers:*").isEmpty }
     run.cancel()
     try await run.value
   }
@@ -55,7 +55,7 @@ import VirtualClock
   @Test func `the job of a dead worker is found in a part that has no other`() async throws {
     let node = try clock.startNode()
     defer { node.stop() }
-    let services = Services(node)
+    let services = Services(node.keyspace)
     let queue = services.jobs(Delivery.self)
     let id = try await queue.enqueue(Delivery(item: "pen"))
     var request = SyncJobs(queue: "{~84}deliveries", worker: "dead", lease: 1000)

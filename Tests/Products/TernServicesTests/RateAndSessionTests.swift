@@ -32,7 +32,7 @@ import Testing
   func `a client that has used up its limit is refused, and learns when to try again`(rule: RateLimit) async throws {
     let node = try started()
     defer { node.stop() }
-    let limiter = Services(node).rateLimiter("api:\u{0}", rule)
+    let limiter = Services(node.keyspace).rateLimiter("api:\u{0}", rule)
     for left in [2, 1, 0] {
       let decision = try await limiter.take("ada")
       #expect(
@@ -65,7 +65,7 @@ private struct User: Codable, Equatable, Sendable {
   @Test func `a session outlives the leader, and ends when it is not used`() async throws {
     let cluster = SimulatedCluster(seed: 5, clients: 0, durability: .quorum, storage: .always)
     #expect(cluster.run(for: .seconds(20), untilSettled: true))
-    let sessions = Services(cluster).sessions("web", of: User.self, lifetime: .seconds(30))
+    let sessions = Services(cluster.keyspace).sessions("web", of: User.self, lifetime: .seconds(30))
     let id = try await sessions.begin(User(name: "ada"))
     try cluster.crash(try #require(cluster.leader))
     for _ in 0..<5 {
@@ -81,7 +81,7 @@ private struct User: Codable, Equatable, Sendable {
   @Test func `changes of many requests at once are all kept`() async throws {
     let node = try started()
     defer { node.stop() }
-    let sessions = Services(node).sessions("web:\u{0}", of: User.self)
+    let sessions = Services(node.keyspace).sessions("web:\u{0}", of: User.self)
     let id = try await sessions.begin(User(name: "ada"))
     try await withThrowingTaskGroup(of: Void.self) { group in
       for _ in 0..<20 { group.addTask { try await sessions.update(id) { $0.visits += 1 } } }

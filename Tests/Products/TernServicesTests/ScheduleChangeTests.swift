@@ -12,13 +12,14 @@ import VirtualClock
   private func start(_ schedule: Schedule, at hour: Int, on node: Node) throws -> [Int] {
     let midnight = 25_600 * 86_400_000
     clock.moveWallClock(
-      by: .milliseconds(midnight + hour * 3_600_000 + 1_800_000 - Int(try node.read { $0.unixMilliseconds })))
+      by: .milliseconds(
+        midnight + hour * 3_600_000 + 1_800_000 - Int(try node.standalone().read { $0.unixMilliseconds })))
     var instances = Array(repeating: ScheduleClock("task", schedule, .runAll), count: 2)
     for turn in [0, 0, 1, 0, 1, 1] {
-      _ = instances[turn].answered(try node.write { try $0.run(instances[turn].request) }, after: 0)
+      _ = instances[turn].answered(try node.standalone().write { try $0.run(instances[turn].request) }, after: 0)
     }
-    let jobs = try node.hvals("{tern:jobs}:data:schedule:task")
-    try node.delete("{tern:jobs}:data:schedule:task")
+    let jobs = try node.standalone().hvals("{tern:jobs}:data:schedule:task")
+    try node.standalone().delete("{tern:jobs}:data:schedule:task")
     return jobs.compactMap { Int(String($0).filter(\.isNumber)) }.map { ($0 - midnight) / 3_600_000 }.sorted()
   }
 

@@ -103,7 +103,7 @@ import VirtualClock
     #expect(
       Schedule.every(.seconds(1)).next(after: Date(timeIntervalSince1970: slot < 0 ? -.infinity : .infinity)) == nil)
     let cluster = SimulatedCluster(seed: 1, clients: 0, durability: .quorum)
-    let answer = try cluster.write { db in
+    let answer = try cluster.writeUncommitted { db in
       try db.set("{tern:jobs}:slot:schedule:tick", slot)
       return try TickSchedule(task: Bytes("tick")).run(db)
     }
@@ -129,7 +129,7 @@ import VirtualClock
     defer { node.stop() }
     let slots = Shared<[Date]>([])
     let tasks = (0..<3).map { _ in
-      Services(node).recurring("tick", .every(.milliseconds(100)), missed: .runAll) { slot, _ in
+      Services(node.keyspace).recurring("tick", .every(.milliseconds(100)), missed: .runAll) { slot, _ in
         slots.change { $0.append(slot) }
       }
     }

@@ -75,7 +75,7 @@ private func refusal(_ headers: [(name: String, value: String)]) {}
     let mails = services.jobs(Mail.self)
     try await mails.enqueue(Mail(to: "ada", order: 7), delay: .seconds(60))
     try await store.run(Order(number: 7))
-    _ = try node.command("JOBS.ADD", "Mail", #"{"order":8,"to":"ada"}"#)
+    _ = try await node.keyspace.command("JOBS.ADD", "Mail", #"{"order":8,"to":"ada"}"#)
     let shipped = Shared(0)
     let worker = mails.worker(concurrency: 8) { mail, job in
       try await store.run(Ship(order: mail.order, job: job.ticket))
@@ -85,8 +85,8 @@ private func refusal(_ headers: [(name: String, value: String)]) {}
     while shipped.value < 2 { try await Task.sleep(for: .milliseconds(2)) }
     task.cancel()
     try await task.value
-    #expect(try node.hget("order:7", field: "shipped", as: Int.self) == 1)
-    #expect(try node.hget("order:8", field: "shipped", as: Int.self) == 1)
+    #expect(try await node.keyspace.hget("order:7", field: "shipped", as: Int.self) == 1)
+    #expect(try await node.keyspace.hget("order:8", field: "shipped", as: Int.self) == 1)
 
     let item = "pen"
     let prices = services.cache("prices", of: Price.self, lifetime: .seconds(60))
@@ -146,12 +146,12 @@ private func refusal(_ headers: [(name: String, value: String)]) {}
     let node = try started()
     defer { node.stop() }
     _ = Services(node.keyspace)
-    #expect(try node.command("JOBS.ADD", "Mail", "{}").integer == 1)
-    #expect(try node.command("JOBS.ADD", "Mail", "{}", 60_000, 5, "once").integer == 2)
-    #expect(try node.command("JOBS.ADD", "Mail", "{}", 0, 0, "once").integer == 2)
-    let counts = try #require(try node.command("JOBS.COUNT", "Mail").string)
+    #expect(try node.standalone().command("JOBS.ADD", "Mail", "{}").integer == 1)
+    #expect(try node.standalone().command("JOBS.ADD", "Mail", "{}", 60_000, 5, "once").integer == 2)
+    #expect(try node.standalone().command("JOBS.ADD", "Mail", "{}", 0, 0, "once").integer == 2)
+    let counts = try #require(try node.standalone().command("JOBS.COUNT", "Mail").string)
     #expect(counts.contains(#""waiting":1"#) && counts.contains(#""delayed":1"#))
-    #expect(try node.command("JOBS.CANCEL", "Mail", 2).integer == 1)
-    #expect(try node.command("JOBS.REVIVE", "Mail", 1).integer == 0)
+    #expect(try node.standalone().command("JOBS.CANCEL", "Mail", 2).integer == 1)
+    #expect(try node.standalone().command("JOBS.REVIVE", "Mail", 1).integer == 0)
   }
 }

@@ -14,7 +14,7 @@ import VirtualClock
   private func busyGroup(on node: Node) async throws -> (
     group: ServiceGroup, task: Task<Void, any Error>, queue: JobQueue<Chore>
   ) {
-    let (queue, begun) = (Services(node).jobs(Chore.self), Shared(0))
+    let (queue, begun) = (Services(node.keyspace).jobs(Chore.self), Shared(0))
     for _ in 0..<3 { try await queue.enqueue(Chore()) }
     let worker = queue.worker(concurrency: 1) { _, _ in
       begun.change { $0 += 1 }

@@ -22,7 +22,7 @@ extension Services {
   @Test func `suspects of all queues wait for a missing instance, and run one at a time`() async throws {
     let trio = try await VirtualTrio()
     let leader = try await trio.leader()
-    let services = trio.all.map { Services($0) }[leader]
+    let services = trio.all.map { Services($0.keyspace) }[leader]
     let (mails, reports) = (services.jobs(Mail.self), services.jobs(Report.self))
     for _ in 0..<2 {
       try await mails.enqueue(Mail())
@@ -58,7 +58,7 @@ extension Services {
     let node = try clock.startNode()
     defer { node.stop() }
     let lines = Shared<[String]>([])
-    let services = Services(node, logger: Logger(label: "test") { _ in Lines(lines: lines) })
+    let services = Services(node.keyspace, logger: Logger(label: "test") { _ in Lines(lines: lines) })
     let mails = services.jobs(Mail.self)
     for _ in 0..<2 { try await mails.enqueue(Mail()) }
     try await services.takeJobs(of: "Mail", count: 2)
@@ -77,7 +77,7 @@ extension Services {
     let clock = VirtualClock()
     let node = try clock.startNode()
     defer { node.stop() }
-    let services = Services(node)
+    let services = Services(node.keyspace)
     let mails = services.jobs(Mail.self)
     try await mails.enqueue(Mail())
     try await services.takeJobs(of: "Mail", count: 1)
@@ -93,14 +93,14 @@ extension Services {
       _ = try await services.run(request)
     }
     #expect(try await mails.counts() == JobCounts(dead: 1))
-    #expect(try !node.exists("{tern:jobs}:suspects:Mail"))
+    #expect(try await !node.keyspace.exists("{tern:jobs}:suspects:Mail"))
   }
 
   @Test func `a suspect runs again if its instance is killed a second after its start`() async throws {
     let clock = VirtualClock()
     let node = try clock.startNode()
     defer { node.stop() }
-    let services = Services(node)
+    let services = Services(node.keyspace)
     let mails = services.jobs(Mail.self)
     try await mails.enqueue(Mail())
     try await services.takeJobs(of: "Mail", count: 1)
@@ -122,7 +122,7 @@ extension Services {
   @Test func `after a crash, all slots of a task are suspects until one has ended`() async throws {
     let node = try VirtualClock().startNode()
     defer { node.stop() }
-    let services = Services(node)
+    let services = Services(node.keyspace)
     for _ in 0..<4 { _ = try await services.run(AddJob(queue: "schedule:a", job: "{}")) }
     try await services.takeJobs(of: "schedule:a", count: 1)
     var request = try await heir(of: "schedule:a", services)
@@ -137,7 +137,7 @@ extension Services {
   @Test func `the third death in a row pauses a recurring task`() async throws {
     let node = try VirtualClock().startNode()
     defer { node.stop() }
-    let services = Services(node)
+    let services = Services(node.keyspace)
     let task = services.recurring("a", .every(.seconds(1))) { _, _ in }
     for _ in 0..<4 { _ = try await services.run(AddJob(queue: "schedule:a", job: "{}")) }
     try await services.takeJobs(of: "schedule:a", count: 1)
@@ -156,7 +156,7 @@ extension Services {
     let clock = VirtualClock()
     let node = try clock.startNode()
     defer { node.stop() }
-    let services = Services(node)
+    let services = Services(node.keyspace)
     _ = try await services.run(TakeLock(lock: "feed", owner: "dead", lease: 500))
     let runs = Shared(0)
     try await services.withLock(SuspectPermit.lock) { _ in

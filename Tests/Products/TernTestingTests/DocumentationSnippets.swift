@@ -101,7 +101,7 @@ struct Game {
     let cluster = SimulatedCluster(seed: 8, clients: 0, durability: .quorum, storage: .always)
     #expect(cluster.run(for: .seconds(20), untilSettled: true))
     let stock = Stock(store: cluster.keyspace)
-    try cluster.write { db in try db.set("stock:pen", 2) }
+    try await cluster.keyspace.transaction { db in try db.set("stock:pen", 2) }
     #expect(try await stock.take("pen"))
 
     let leader = try #require(cluster.leader)
@@ -145,16 +145,16 @@ struct Game {
     try node.start()
     defer { node.stop() }
     let local = Votes(topic: "name")
-    #expect(try local.add("ada", to: node) == 1)
-    let sum = try node.write { db in try local.add("bob", to: db) }
+    #expect(try local.add("ada", to: node.standalone()) == 1)
+    let sum = try node.standalone().write { db in try local.add("bob", to: db) }
     #expect(sum == 2)
 
     let cluster = SimulatedCluster(seed: 7, clients: 0, durability: .quorum, storage: .always)
     #expect(cluster.run(for: .seconds(20), untilSettled: true))
     let votes = Votes(topic: "name")
-    #expect(try votes.add("ada", to: cluster) == 1)
+    #expect(try votes.add("ada", to: cluster.redisClient) == 1)
     #expect(cluster.crashPrimary())
-    #expect(try votes.add("bob", to: cluster) == 2)
+    #expect(try votes.add("bob", to: cluster.redisClient) == 2)
     cluster.restartAll()
 
     #expect(cluster.run(for: .seconds(60), untilSettled: true))
@@ -163,13 +163,11 @@ struct Game {
     #expect(cluster.disagreements.isEmpty)
   }
 
-  @Test func `the example of the class works as documented`() throws {
-    let cluster = SimulatedCluster(seed: 1, clients: 0, durability: .quorum, storage: .always)
-    #expect(cluster.run(for: .seconds(20), untilSettled: true))
-    try cluster.incr("visits")
-    #expect(cluster.crashPrimary())
-    let visits = try cluster.incr("visits")
-    #expect(visits == 2)
+  @Test func `the example of the class works as documented`() async throws {
+    let cluster = SimulatedCluster(seed: 1, instances: 3)
+    try await cluster.keyspace.increment("visits")
+    #expect(cluster.failover())
+    #expect(try await cluster.keyspace.increment("visits") == 2)
   }
 
   @Test func `a workload is started, suffers, and is verified`() {
@@ -257,42 +255,47 @@ extension Customer: Reversible {
       }
     }
     try await cluster.instances[0].keyspace.records(Customer.self).finalizeVersion()
-    #expect(try await cluster.collection(Customer.self).rewriteOldRecords() == 15)
+    #expect(try await cluster.keyspace.records(Customer.self).rewriteOldRecords() == 15)
   }
 
-  @Test func `callers of both versions work throughout a deploy`() throws {
+  @Test func `callers of both versions work throughout a deploy`() async throws {
     let cluster = SimulatedCluster(seed: 3, clients: 0, durability: .quorum, storage: .always)
     try cluster.deploy(SimulatedProgram(V1.Restock.self))
-    try cluster.deploy(SimulatedProgram(V2.Restock.self)) { _ in
-      try cluster.leader().run(V1.Restock(item: "pen"))
-      try cluster.leader().run(V2.Restock(item: "pen"))
+    try await cluster.deploy(SimulatedProgram(V2.Restock.self)) { _ in
+      try await cluster.keyspace.run(V1.Restock(item: "pen"))
+      try await cluster.keyspace.run(V2.Restock(item: "pen"))
     }
-    #expect(try cluster.leader().run(V2.Restock(item: "pen", count: 10)) == 16)
+    #expect(try await cluster.keyspace.run(V2.Restock(item: "pen", count: 10)) == 16)
   }
 
-  @Test func `an old leader refuses what only the new version has`() throws {
+  @Test func `an old leader refuses what only the new version has`() async throws {
     let cluster = SimulatedCluster(seed: 4, clients: 0, durability: .quorum, storage: .always)
     cluster.register(V1.Restock.self)
     #expect(cluster.run(for: .seconds(20), untilSettled: true))
     let next: SimulatedProgram = SimulatedProgram(V2.Restock.self, Take.self)
     for name in cluster.nodeNames where name != cluster.leader { try cluster.deploy(next, to: name) }
-    let (leader, many): (SimulatedLeader, V2.Restock) = (cluster.leader(), V2.Restock(item: "pen", count: 10))
-    #expect(#expect(throws: TernError.self) { try leader.run(many) }?.code == .unknownCommand)
+    let store: TernKeyspace = cluster.keyspace
+    let many: V2.Restock = V2.Restock(item: "pen", count: 10)
+    #expect(await #expect(throws: TernError.self) { try await store.run(many) }?.code == .unknownCommand)
     #expect(
-      #expect(throws: TernError.self) { try leader.run(many, once: "a", rememberedFor: .seconds(600)) }?.code
+      await #expect(throws: TernError.self) { try await store.run(many, once: "a", rememberedFor: .seconds(600)) }?.code
         == .unknownCommand)
-    #expect(#expect(throws: TernError.self) { try leader.run(Take(item: "pen", count: 0)) }?.code == .unknownCommand)
+    #expect(
+      await #expect(throws: TernError.self) { try await store.run(Take(item: "pen", count: 0)) }?.code
+        == .unknownCommand)
     // The old leader runs it, and a new one recognizes the repetition.
     cluster.crashBeforeNextAcknowledgement()
-    #expect(try leader.run(V2.Restock(item: "pen"), once: "b", rememberedFor: .seconds(600)) == 1)
-    #expect(try leader.run(many) == 11)
+    #expect(try await store.run(V2.Restock(item: "pen"), once: "b", rememberedFor: .seconds(600)) == 1)
+    #expect(try await store.run(many) == 11)
   }
 
-  @Test(arguments: [1, 3]) func `a deploy keeps the data without a quorum`(nodes: Int) throws {
+  @Test(arguments: [1, 3]) func `a deploy keeps the data without a quorum`(nodes: Int) async throws {
     let cluster = SimulatedCluster(seed: 5, nodes: nodes, clients: 0)
     cluster.register(V1.Restock.self)
-    try cluster.leader().run(V1.Restock(item: "pen"))
-    try cluster.deploy(SimulatedProgram(V2.Restock.self)) { _ in try cluster.leader().run(V1.Restock(item: "pen")) }
-    #expect(try cluster.leader().run(V2.Restock(item: "pen", count: 10)) == 11 + nodes)
+    try await cluster.keyspace.run(V1.Restock(item: "pen"))
+    try await cluster.deploy(SimulatedProgram(V2.Restock.self)) { _ in
+      try await cluster.keyspace.run(V1.Restock(item: "pen"))
+    }
+    #expect(try await cluster.keyspace.run(V2.Restock(item: "pen", count: 10)) == 11 + nodes)
   }
 }

@@ -18,6 +18,15 @@ func code(_ body: () throws -> Void) -> TernError.Code? {
   }
 }
 
+private func awaitedCode(_ body: () async throws -> Void) async -> TernError.Code? {
+  do {
+    try await body()
+    return nil
+  } catch {
+    return (error as? TernError)?.code
+  }
+}
+
 private func settled(_ seed: UInt64, _ durability: SimulatedCluster.Durability = .quorum) throws -> SimulatedCluster {
   let cluster = SimulatedCluster(seed: seed, clients: 0, durability: durability, storage: .always)
   let isSettled = cluster.run(for: .seconds(20), untilSettled: true)
@@ -35,27 +44,27 @@ private func waitForAnother(than first: String, _ cluster: SimulatedCluster) thr
 @Suite struct SimulatedClosureTests {
   @Test
   func `a closure is one transaction of the leader, which all nodes get, and of which nothing stays if it throws`()
-    throws
+    async throws
   {
     let cluster = try settled(41)
     let visits = Namespace("visits")
     let key = visits.key("ada", holding: Visit.self)
-    let sum = try cluster.write { db in
+    let sum = try await cluster.keyspace.transaction { db in
       try db.set(key, Visit(user: "ada"))
       try db.update(key) { $0?.count += 1 }
       return try db.increment(visits["sum"], by: 2)
     }
     #expect(sum == 2)
-    #expect(throws: Refusal.self) {
-      try cluster.write { db in
+    await #expect(throws: Refusal.self) {
+      try await cluster.keyspace.transaction { db in
         try db.set(key, Visit(user: "eve"))
         try db.increment(visits["sum"])
         throw Refusal()
       }
     }
-    let visit = try cluster.get(key)
+    let visit = try await cluster.keyspace.get(key)
     #expect(visit == Visit(user: "ada", count: 1))
-    let updated = try cluster.update(key) { $0?.count += 1 }
+    let updated = try await cluster.keyspace.update(key) { $0?.count += 1 }
     #expect(updated?.count == 2)
     cluster.advance(by: .seconds(1))
     for name in cluster.nodeNames {
@@ -64,44 +73,43 @@ private func waitForAnother(than first: String, _ cluster: SimulatedCluster) thr
     }
   }
 
-  @Test func `closures have their database, and virtual time`() throws {
+  @Test func `closures have their database, and virtual time`() async throws {
     let cluster = try settled(42)
-    try cluster.write(database: 3) { db in try db.set("n", 1, expiresIn: .seconds(60)) }
+    try await cluster.keyspace.with(database: 3).transaction { db in try db.set("n", 1, expiresIn: .seconds(60)) }
     let (here, there) = (
-      try cluster.read { db in db.exists("n") }, try cluster.read(database: 3) { db in db.exists("n") }
+      try await cluster.keyspace.read { db in db.exists("n") },
+      try await cluster.keyspace.with(database: 3).read { db in db.exists("n") }
     )
     #expect(!here && there)
     cluster.advance(by: .seconds(59))
-    #expect(try cluster.read(database: 3) { db in db.exists("n") })
+    #expect(try await cluster.keyspace.with(database: 3).read { db in db.exists("n") })
     cluster.advance(by: .seconds(2))
-    #expect(try !cluster.read(database: 3) { db in db.exists("n") })
-    #expect(code { try cluster.write(database: 16) { _ in } } == .noSuchDatabase)
-    #expect(code { try cluster.read(database: -1) { _ in } } == .noSuchDatabase)
+    #expect(try await !cluster.keyspace.with(database: 3).read { db in db.exists("n") })
+    #expect(await awaitedCode { try await cluster.keyspace.with(database: 16).transaction { _ in } } == .noSuchDatabase)
+    #expect(await awaitedCode { try await cluster.keyspace.with(database: -1).read { _ in } } == .noSuchDatabase)
   }
 
-  @Test func `within a closure the cluster refuses calls, and no time passes`() throws {
+  @Test func `within a closure the cluster refuses calls, and no time passes`() async throws {
     let cluster = try settled(43)
-    try cluster.write { db in
+    try await cluster.keyspace.transaction { db in
       try db.set("n", 1, expiresIn: .seconds(2))
-      #expect(code { try cluster.incr("n") } == .reentrant)
-      #expect(code { try cluster.write { _ in } } == .reentrant)
-      #expect(code { try cluster.read { _ in } } == .reentrant)
-      #expect(code { try cluster.leader().run(.incr("n")) } == .reentrant)
+      #expect(code { try cluster.redisClient.incr("n") } == .reentrant)
+      #expect(code { try cluster.writeUncommitted { _ in } } == .reentrant)
+      #expect(code { try cluster.readAndWait { _ in } } == .reentrant)
       cluster.advance(by: .seconds(10))
       #expect(!cluster.failover())
     }
-    let value = try cluster.read { db in try db.get("n", as: Int.self) }
+    let value = try await cluster.keyspace.read { db in try db.get("n", as: Int.self) }
     #expect(value == 1)
   }
 
-  @available(*, deprecated)
-  @Test func `a closure waits for a failover, and finds the acknowledged writes`() throws {
+  @Test func `a closure waits for a failover, and finds the acknowledged writes`() async throws {
     let cluster = try settled(44)
     let first = try #require(cluster.leader)
-    try cluster.write(durability: .configured) { db in try db.increment("n") }
+    try await cluster.keyspace.transaction { db in try db.increment("n") }
     #expect(try cluster.crash(first))
     #expect(cluster.leader == nil)
-    let sum = try cluster.write { db in try db.increment("n") }
+    let sum = try await cluster.keyspace.transaction { db in try db.increment("n") }
     #expect(sum == 2)
     #expect(cluster.leader != first)
     #expect(try !cluster.crash(first))
@@ -113,16 +121,15 @@ private func waitForAnother(than first: String, _ cluster: SimulatedCluster) thr
     #expect(seen == 2)
   }
 
-  @available(*, deprecated)
   @Test func `a write of a leader that is cut off is not known, and is taken back by the next leader`() throws {
     let cluster = try settled(45)
     let first = try #require(cluster.leader)
     try cluster.isolate(first)
-    #expect(code { _ = try cluster.write(durability: .configured) { db in try db.increment("n") } } == .outcomeUnknown)
+    #expect(code { _ = try cluster.writeAndWait { db in try db.increment("n") } } == .outcomeUnknown)
     let old = try cluster.read(on: first) { db in try db.get("n", as: Int.self) }
     #expect(old == 1)
     try waitForAnother(than: first, cluster)
-    let sum = try cluster.write { db in try db.increment("n") }
+    let sum = try cluster.writeUncommitted { db in try db.increment("n") }
     #expect(sum == 1)
     cluster.heal()
     #expect(cluster.run(for: .seconds(60), untilSettled: true), "\(cluster.transcript.suffix(20))")
@@ -131,121 +138,126 @@ private func waitForAnother(than first: String, _ cluster: SimulatedCluster) thr
     #expect(new == 1)
   }
 
-  @available(*, deprecated)
-  @Test func `a write that does not wait is lost with a leader that was cut off`() throws {
+  @Test func `a write that does not wait is lost with a leader that was cut off`() async throws {
     let cluster = try settled(46)
     let first = try #require(cluster.leader)
     try cluster.isolate(first)
-    try cluster.write(durability: .async) { db in try db.set("a", 1) }
-    let here = try cluster.read(durability: .async) { db in db.exists("a") }
+    try await cluster.keyspace.with(durability: .async).transaction { db in try db.set("a", 1) }
+    let here = try await cluster.keyspace.with(consistency: .local).read { db in db.exists("a") }
     #expect(here)
     try waitForAnother(than: first, cluster)
-    let there = try cluster.read { db in db.exists("a") }
+    let there = try await cluster.keyspace.read { db in db.exists("a") }
     #expect(!there)
   }
 
-  @available(*, deprecated)
-  @Test(arguments: [Node.Durability.async, .quorum])
-  func `of a leader that crashes within a closure, nothing is committed`(durability: Node.Durability) throws {
+  @Test(arguments: [false, true])
+  func `of a leader that crashes within a closure, nothing is committed`(waitsForQuorum: Bool) throws {
     let cluster = try settled(47)
     let first = try #require(cluster.leader)
+    func crashing(_ db: borrowing Writer) throws {
+      try db.increment("n")
+      try cluster.crash(first)
+    }
     let outcome = code {
-      try cluster.write(durability: durability) { db in
-        try db.increment("n")
-        try cluster.crash(first)
-      }
+      if waitsForQuorum { try cluster.writeAndWait(crashing) } else { try cluster.writeUncommitted(crashing) }
     }
     #expect(outcome == .outcomeUnknown)
-    let value = try cluster.read { db in try db.get("n", as: Int.self) }
+    let value = try cluster.readAndWait { db in try db.get("n", as: Int.self) }
     #expect(value == nil)
   }
 
-  @available(*, deprecated)
-  @Test func `while no node is up nothing is applied`() throws {
+  @Test func `while no node is up nothing is applied`() async throws {
     let cluster = try settled(48)
-    try cluster.write(durability: .configured) { db in try db.set("n", 1) }
+    try await cluster.keyspace.transaction { db in try db.set("n", 1) }
     for name in cluster.nodeNames { try cluster.crash(name) }
     cluster.commandLimit = .milliseconds(300)
-    #expect(code { try cluster.write { db in try db.set("n", 2) } } == .unavailable)
-    #expect(code { try cluster.read { _ in } } == .unavailable)
-    #expect(code { try cluster.leader().run(.incr("n")) } == .unavailable)
+    #expect(await awaitedCode { try await cluster.keyspace.transaction { db in try db.set("n", 2) } } == .unavailable)
+    #expect(await awaitedCode { try await cluster.keyspace.read { _ in } } == .unavailable)
+    #expect(await awaitedCode { try await cluster.keyspace.run(.incr("n")) } == .unavailable)
     #expect(code { try cluster.read(on: "node-0") { _ in } } == .notRunning)
     cluster.restartAll()
     cluster.commandLimit = .seconds(60)
-    let value = try cluster.read { db in try db.get("n", as: Int.self) }
+    let value = try await cluster.keyspace.read { db in try db.get("n", as: Int.self) }
     #expect(value == 1)
   }
 
-  @available(*, deprecated)
-  @Test func `a durability that the cluster cannot promise is refused, and nothing is applied`() throws {
+  @Test func `a durability that the cluster cannot promise is refused, and nothing is applied`() async throws {
     let cluster = try settled(49, .async)
-    #expect(code { try cluster.write(durability: .quorum) { db in try db.set("n", 1) } } == .refused)
-    #expect(code { try cluster.write(durability: .disk) { db in try db.set("n", 1) } } == .refused)
-    #expect(code { try cluster.leader(durability: .quorum).run(.incr("n")) } == .refused)
-    #expect(try !cluster.exists("n"))
-    try cluster.write { db in try db.set("n", 1) }
-    #expect(try cluster.exists("n"))
+    #expect(
+      await awaitedCode {
+        try await cluster.keyspace.with(durability: .quorum).transaction { db in try db.set("n", 1) }
+      } == .refused)
+    #expect(
+      await awaitedCode { try await cluster.keyspace.with(durability: .disk).transaction { db in try db.set("n", 1) } }
+        == .refused)
+    #expect(await awaitedCode { try await cluster.keyspace.with(durability: .quorum).run(.incr("n")) } == .refused)
+    #expect(try await !cluster.keyspace.exists("n"))
+    try await cluster.keyspace.transaction { db in try db.set("n", 1) }
+    #expect(try await cluster.keyspace.exists("n"))
     let quorum = try settled(50)
-    try quorum.write(durability: .disk) { db in try db.set("n", 1) }
-    #expect(try quorum.exists("n"))
+    try await quorum.keyspace.with(durability: .disk).transaction { db in try db.set("n", 1) }
+    #expect(try await quorum.keyspace.exists("n"))
   }
 
-  @available(*, deprecated)
-  @Test func `the durability of the cluster can also be requested by name`() throws {
+  @Test func `the durability of the cluster can also be requested by name`() async throws {
     let quorum = try settled(55)
-    try quorum.write(durability: .configured) { db in try db.set("n", 1) }
-    let seen = try quorum.read(durability: .configured) { db in try db.get("n", as: Int.self) }
+    try await quorum.keyspace.with(durability: .configured).transaction { db in try db.set("n", 1) }
+    let seen = try await quorum.keyspace.read { db in try db.get("n", as: Int.self) }
     #expect(seen == 1)
     try quorum.isolate(try #require(quorum.leader))
-    #expect(code { try quorum.write(durability: .configured) { db in try db.set("n", 2) } } == .outcomeUnknown)
+    #expect(code { try quorum.writeAndWait { db in try db.set("n", 2) } } == .outcomeUnknown)
     let cluster = try settled(56, .async)
     try cluster.isolate(try #require(cluster.leader))
-    try cluster.write(durability: .configured) { db in try db.set("n", 1) }
+    try await cluster.keyspace.with(durability: .configured).transaction { db in try db.set("n", 1) }
   }
 
-  @available(*, deprecated)
-  @Test func `declared commands run on the leader, each with its result`() throws {
+  @Test func `declared commands run on the leader, each with its result`() async throws {
     let cluster = try settled(51)
-    let (left, right, wrong) = try cluster.leader().transaction(
+    let (left, right, wrong) = try await cluster.keyspace.pipelineResults(
       .decrby("ada", decrement: 5), .incrby("bob", increment: 5), .llen("ada"))
     #expect(try left.get() == -5 && right.get() == 5)
     #expect(code { _ = try wrong.get() } == .wrongType)
-    let all = try cluster.leader().transaction((0..<3).map { .incrby("n", increment: $0) })
+    let all = try await cluster.keyspace.pipelineResults((0..<3).map { .incrby("n", increment: $0) })
     #expect(try all.map { try $0.get() } == [0, 1, 3])
-    let third = cluster.leader(database: 3)
-    #expect(try third.run(.incr("n")) == 1 && cluster.leader().run(.incr("n")) == 4)
-    #expect(code { try cluster.leader(database: 16).run(.incr("n")) } == .noSuchDatabase)
-    #expect(code { try third.run(.incr("m")) } == nil)
-    #expect(code { try third.run(.command("NOSUCH")) } == .other)
+    let third = cluster.keyspace.with(database: 3)
+    #expect(try await third.run(.incr("n")) == 1)
+    #expect(try await cluster.keyspace.run(.incr("n")) == 4)
+    #expect(await awaitedCode { try await cluster.keyspace.with(database: 16).run(.incr("n")) } == .noSuchDatabase)
+    #expect(await awaitedCode { try await third.run(.incr("m")) } == nil)
+    #expect(await awaitedCode { try await third.run(.command("NOSUCH")) } == .other)
   }
 
-  @available(*, deprecated)
-  @Test func `a token is good on every later leader, if the cluster is a quorum`() throws {
+  @Test func `a token is good on every later leader, if the cluster is a quorum`() async throws {
     let cluster = try settled(52)
-    let (sum, token) = try cluster.leader().runWithToken(.incr("n"))
-    let (_, second) = try cluster.writeWithToken(durability: .quorum) { db in try db.increment("n") }
+    let store = cluster.keyspace
+    let (sum, firstToken) = try await ConsistencyToken.ofWrites { try await store.incr("n") }
+    let (_, secondToken) = try await ConsistencyToken.ofWrites {
+      try await store.with(durability: .quorum).transaction { db in try db.increment("n") }
+    }
+    let (token, second) = (try #require(firstToken), try #require(secondToken))
     #expect(sum == 1 && token != second)
     let first = try #require(cluster.leader)
     try cluster.crash(first)
     for token in [token, second] {
-      let seen = try cluster.read(.after(token), within: .seconds(60)) { db in try db.get("n", as: Int.self) }
+      let reader = store.with(consistency: .after(token)).with(timeLimit: .seconds(60))
+      let seen = try await reader.read { db in try db.get("n", as: Int.self) }
       #expect(seen == 2)
     }
     for consistency in [ReadConsistency.local, .leader, .atMost(behind: .zero)] {
-      let seen = try cluster.read(consistency) { db in try db.get("n", as: Int.self) }
+      let seen = try await store.with(consistency: consistency).read { db in try db.get("n", as: Int.self) }
       #expect(seen == 2)
     }
     let other = try settled(53, .async)
-    #expect(code { try other.read(.after(token)) { _ in } } == .stale)
+    #expect(await awaitedCode { try await other.keyspace.with(consistency: .after(token)).read { _ in } } == .stale)
   }
 
   @Test func `the same seed gives the same run, closures included`() throws {
     func run() throws -> [String] {
       let cluster = SimulatedCluster(seed: 54, durability: .quorum)
       cluster.run(for: .seconds(20), untilSettled: true)
-      for _ in 0..<5 { try cluster.write { db in try db.increment("n") } }
+      for _ in 0..<5 { try cluster.writeUncommitted { db in try db.increment("n") } }
       cluster.crashPrimary()
-      try cluster.write { db in try db.increment("n") }
+      try cluster.writeUncommitted { db in try db.increment("n") }
       return cluster.transcript
     }
     let first = try run()
@@ -258,12 +270,12 @@ private func waitForAnother(than first: String, _ cluster: SimulatedCluster) thr
   @Test(arguments: [SimulatedCluster.Durability.async, .quorum])
   func `a planned failover moves the lead, and loses nothing`(durability: SimulatedCluster.Durability) throws {
     let cluster = try settled(61, durability)
-    for i in 0..<20 { try cluster.write { db in try db.set("k\(i)", i) } }
+    for i in 0..<20 { try cluster.writeUncommitted { db in try db.set("k\(i)", i) } }
     let first = try #require(cluster.leader)
     #expect(cluster.failover(), "\(cluster.transcript.suffix(40))")
     #expect(cluster.leader != first)
     #expect(cluster.leader == cluster.primary)
-    let count = try cluster.read { db in db.count }
+    let count = try cluster.readAndWait { db in db.count }
     #expect(count == 20)
   }
 
@@ -298,7 +310,7 @@ private func waitForAnother(than first: String, _ cluster: SimulatedCluster) thr
     }
   }
 
-  @Test func `a leader that stands still is not waited for, and follows when it is awake`() throws {
+  @Test func `a leader that stands still is not waited for, and follows when it is awake`() async throws {
     let cluster = try settled(64)
     cluster.commandLimit = .seconds(30)
     let first = try #require(cluster.leader)
@@ -306,7 +318,7 @@ private func waitForAnother(than first: String, _ cluster: SimulatedCluster) thr
     #expect(try !cluster.putToSleep(first))
     #expect(cluster.leader == nil)
     #expect(code { try cluster.read(on: first) { _ in } } == .notRunning)
-    try cluster.write { db in try db.set("n", 1) }
+    try await cluster.keyspace.transaction { db in try db.set("n", 1) }
     #expect(cluster.leader != first)
     #expect(try cluster.wake(first))
     #expect(try !cluster.wake(first))
@@ -320,7 +332,7 @@ private func waitForAnother(than first: String, _ cluster: SimulatedCluster) thr
     let first = try #require(cluster.leader)
     let follower = try #require(cluster.nodeNames.first { $0 != first })
     try cluster.isolate(follower)
-    try cluster.write { db in try db.set("n", 1) }
+    try cluster.writeUncommitted { db in try db.set("n", 1) }
     cluster.advance(by: .seconds(1))
     let behind = try cluster.read(on: follower) { db in db.exists("n") }
     #expect(!behind)

@@ -38,47 +38,47 @@ import Testing
   @Test func `commands of a test have their types and errors, and keys expire when time passes`() throws {
     let cluster = SimulatedCluster(seed: 21, clients: 0)
     #expect(cluster.run(for: .seconds(20), untilSettled: true))
-    try cluster.set("name", value: "Ada", expiration: .seconds(60))
-    #expect(try cluster.get("name") == "Ada")
-    try cluster.hset("h", data: [.init(field: "a", value: 1)])
-    #expect(try cluster.hgetall("h") == ["a": "1"])
-    try cluster.zadd("z", data: [.init(score: 2.5, member: "m")])
-    #expect(try cluster.content(of: "z") == .sortedSet([.init(member: "m", score: 2.5)]))
-    #expect(code { _ = try cluster.llen("h") } == .wrongType)
-    #expect(code { _ = try cluster.command("SUBSCRIBE", "c") } == .other)
-    #expect(code { _ = try cluster.command("NOSUCH") } == .other)
+    try cluster.redisClient.set("name", value: "Ada", expiration: .seconds(60))
+    #expect(try cluster.redisClient.get("name") == "Ada")
+    try cluster.redisClient.hset("h", data: [.init(field: "a", value: 1)])
+    #expect(try cluster.redisClient.hgetall("h") == ["a": "1"])
+    try cluster.redisClient.zadd("z", data: [.init(score: 2.5, member: "m")])
+    #expect(try cluster.redisClient.content(of: "z") == .sortedSet([.init(member: "m", score: 2.5)]))
+    #expect(code { _ = try cluster.redisClient.llen("h") } == .wrongType)
+    #expect(code { _ = try cluster.redisClient.command("SUBSCRIBE", "c") } == .other)
+    #expect(code { _ = try cluster.redisClient.command("NOSUCH") } == .other)
     cluster.run(for: .seconds(59))
-    #expect(try cluster.ttl("name") >= 0)
+    #expect(try cluster.redisClient.ttl("name") >= 0)
     cluster.run(for: .seconds(2))
-    #expect(try cluster.exists(keys: ["name"]) == 0)
+    #expect(try cluster.redisClient.exists(keys: ["name"]) == 0)
   }
 
   @Test func `errors distinguish refused operations from unknown outcomes`() throws {
     let cluster = SimulatedCluster(seed: 22, clients: 0, durability: .quorum, storage: .always)
     #expect(cluster.run(for: .seconds(20), untilSettled: true))
-    try cluster.incr("n")
+    try cluster.redisClient.incr("n")
     cluster.commandLimit = .milliseconds(300)
     // It is suspended with an open connection, so the command was sent.
     #expect(cluster.putPrimaryToSleep())
-    #expect(code { try cluster.incr("n") } == .outcomeUnknown)
+    #expect(code { try cluster.redisClient.incr("n") } == .outcomeUnknown)
     // New connections are not accepted, and no other node leads yet.
-    #expect(code { try cluster.incr("n") } == .unavailable)
-    #expect(code { _ = try cluster.get("n") } == .unavailable)
+    #expect(code { try cluster.redisClient.incr("n") } == .unavailable)
+    #expect(code { _ = try cluster.redisClient.get("n") } == .unavailable)
     cluster.commandLimit = .seconds(30)
-    let sum = try cluster.incr("n")
+    let sum = try cluster.redisClient.incr("n")
     #expect(sum == 2)
     cluster.wakeAll()
     #expect(cluster.run(for: .seconds(60), untilSettled: true))
-    #expect(try cluster.get("n") == "2")
+    #expect(try cluster.redisClient.get("n") == "2")
   }
 
   @Test func `the same seed gives the same run, commands included`() throws {
     func run() throws -> [String] {
       let cluster = SimulatedCluster(seed: 23, durability: .quorum)
       cluster.run(for: .seconds(20), untilSettled: true)
-      for _ in 0..<5 { try cluster.incr("n") }
+      for _ in 0..<5 { try cluster.redisClient.incr("n") }
       cluster.crashPrimary()
-      try cluster.incr("n")
+      try cluster.redisClient.incr("n")
       return cluster.transcript
     }
     #expect(try run() == run())

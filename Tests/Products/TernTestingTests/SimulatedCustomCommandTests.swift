@@ -26,29 +26,33 @@ private func settled(_ seed: UInt64) throws -> SimulatedCluster {
 }
 
 @Suite struct SimulatedCustomCommandTests {
-  @Test func `a command runs on the current leader, in virtual time`() throws {
+  @Test func `a command runs on the current leader, in virtual time`() async throws {
     let cluster = try settled(71)
-    #expect(try cluster.leader().run(Buy(item: "pen")) == 4)
+    #expect(try await cluster.keyspace.run(Buy(item: "pen")) == 4)
     let first = try #require(cluster.leader)
     try cluster.crash(first)
-    #expect(try cluster.leader().run(Buy(item: "pen")) == 3)
-    #expect(try cluster.command("SHOP.BUY", "pen").integer == 2)
+    #expect(try await cluster.keyspace.run(Buy(item: "pen")) == 3)
+    #expect(try cluster.redisClient.command("SHOP.BUY", "pen").integer == 2)
     try cluster.restart(first)
-    #expect(throws: Buy.None.self) { try cluster.run(Buy(item: "ink")) }
-    #expect {
-      try cluster.leader().run(Buy(item: "ink"))
+    await #expect(throws: Buy.None.self) {
+      try await cluster.keyspace.transaction { db in try db.run(Buy(item: "ink")) }
+    }
+    await #expect {
+      try await cluster.keyspace.run(Buy(item: "ink"))
     } throws: { error in
       (error as? TernError)?.message == "ERR None()"
     }
     cluster.advance(by: .seconds(20))
     #expect(cluster.failover())
-    #expect(try cluster.run(Buy(item: "pen")) == 1)
-    let times = try cluster.read { db in try db.lrange("sales", start: 0, stop: -1).compactMap { $0.as(Int.self) } }
+    #expect(try await cluster.keyspace.transaction { db in try db.run(Buy(item: "pen")) } == 1)
+    let times = try await cluster.keyspace.read { db in
+      try db.lrange("sales", start: 0, stop: -1).compactMap { $0.as(Int.self) }
+    }
     // The world begins in 2023.
     #expect(times.count == 4 && times == times.sorted() && times.allSatisfy { $0 / 1_000_000_000 == 1_700 })
   }
 
-  @Test(arguments: 0..<6) func `a call with an id runs once, though its leader crashes`(seed: UInt64) throws {
+  @Test(arguments: 0..<6) func `a call with an id runs once, though its leader crashes`(seed: UInt64) async throws {
     let cluster = try settled(80 + seed)
     cluster.commandLimit = .seconds(60)
     for n in 1...4 {
@@ -57,28 +61,30 @@ private func settled(_ seed: UInt64) throws -> SimulatedCluster {
         // The write is applied there, but never acknowledged.
         try cluster.isolate(leader)
       }
-      let left = try cluster.leader().run(Buy(item: "pen"), once: "order:\(n)", rememberedFor: .seconds(3600))
+      let left = try await cluster.keyspace.run(Buy(item: "pen"), once: "order:\(n)", rememberedFor: .seconds(3600))
       #expect(left == 5 - n)
       try cluster.crash(leader)
-      #expect(try cluster.leader().run(Buy(item: "pen"), once: "order:\(n)", rememberedFor: .seconds(3600)) == left)
+      #expect(
+        try await cluster.keyspace.run(Buy(item: "pen"), once: "order:\(n)", rememberedFor: .seconds(3600)) == left)
       cluster.heal()
       cluster.restartAll()
       cluster.run(for: .seconds(60), untilSettled: true)
     }
-    let (left, sales) = try cluster.read { db in (try db.get("stock:pen", as: Int.self), try db.llen("sales")) }
+    let (left, sales) = try await cluster.keyspace.read { db in
+      (try db.get("stock:pen", as: Int.self), try db.llen("sales"))
+    }
     #expect(left == 1 && sales == 4)
   }
 }
 
 @Suite struct SimulatedTroubleTests {
-  @available(*, deprecated)
-  @Test func `a leader that has lost its quorum does not write`() throws {
+  @Test func `a leader that has lost its quorum does not write`() async throws {
     let cluster = try settled(91)
     let first = try #require(cluster.leader)
     try cluster.isolate(first)
     cluster.advance(by: .milliseconds(700))
     cluster.commandLimit = .seconds(60)
-    try cluster.write(durability: .async) { db in try db.set("late", 1) }
+    try await cluster.keyspace.with(durability: .async).transaction { db in try db.set("late", 1) }
     #expect(cluster.leader != first)
     let isOnTheOld = try cluster.read(on: first) { db in db.exists("late") }
     #expect(!isOnTheOld)
@@ -89,13 +95,12 @@ private func settled(_ seed: UInt64) throws -> SimulatedCluster {
     let first = try #require(cluster.leader)
     // Data that has left the node would still arrive.
     try cluster.isolate(first)
-    try cluster.write { db in try db.set("stock:pen", 1) }
+    try cluster.writeUncommitted { db in try db.set("stock:pen", 1) }
     try cluster.crash(first)
-    let left = try cluster.read { db in try db.get("stock:pen", as: Int.self) }
+    let left = try cluster.readAndWait { db in try db.get("stock:pen", as: Int.self) }
     #expect(left == 5)
   }
 
-  @available(*, deprecated)
   @Test func `a leader can crash between a write and its answer`() throws {
     for isCommand in [false, true] {
       let cluster = try settled(93)
@@ -103,16 +108,16 @@ private func settled(_ seed: UInt64) throws -> SimulatedCluster {
       cluster.crashBeforeNextAcknowledgement()
       #expect {
         if isCommand {
-          try cluster.incr("n")
+          try cluster.redisClient.incr("n")
         } else {
-          try cluster.write(durability: .configured) { db in try db.increment("n") }
+          try cluster.writeAndWait { db in try db.increment("n") }
         }
       } throws: { error in
         (error as? TernError)?.isOutcomeUnknown == true
       }
       #expect(cluster.leader != first)
       // A quorum had it.
-      #expect(try cluster.incr("n") == 2)
+      #expect(try cluster.redisClient.incr("n") == 2)
       #expect(cluster.faultLog.contains { $0.hasSuffix("crash \(first)") })
     }
   }
@@ -123,11 +128,11 @@ private func settled(_ seed: UInt64) throws -> SimulatedCluster {
     try cluster.fillDisk(leader)
     cluster.commandLimit = .seconds(3)
     // The first write finds out.
-    _ = try? cluster.incr("n")
+    _ = try? cluster.redisClient.incr("n")
     cluster.advance(by: .seconds(1))
     if cluster.leader == leader {
       #expect {
-        try cluster.incr("n")
+        try cluster.redisClient.incr("n")
       } throws: { error in
         "\(error)".contains("No space left on device")
       }
@@ -135,7 +140,7 @@ private func settled(_ seed: UInt64) throws -> SimulatedCluster {
     try cluster.freeDisk(leader)
     cluster.advance(by: .seconds(5))
     cluster.commandLimit = .seconds(60)
-    #expect(try cluster.incr("m") == 1)
+    #expect(try cluster.redisClient.incr("m") == 1)
   }
 
   @Test(.long) func `a loop in which virtual time stands still ends`() throws {

@@ -15,17 +15,20 @@ import Testing
   }
 
   private func field(_ name: String, on instance: SimulatedInstance) throws -> String? {
-    InfoText(try instance.command("INFO", "everything").string ?? "")[name]
+    InfoText(try instance.readLocally { try $0.command("INFO", "everything") }.string ?? "")[name]
   }
 
-  @Test func `writes and fresh reads are counted by the relay, and are no clients of the leader`() throws {
+  @Test func `writes and fresh reads are counted by the relay, and are no clients of the leader`() async throws {
     let cluster = SimulatedCluster(seed: 1, instances: 3)
     let (leader, follower) = try roles(cluster)
     try cluster.running(leader.name).take(["CONFIG", "SET", "maxclients", "1"])
     let clients = try field("connected_clients", on: leader)
-    #expect(try follower.leader().run(.incr("n")) == 1)
-    #expect(try follower.read(.leader) { try $0.get("n", as: Int.self) } == 1)
-    #expect(try follower.read(.atMost(behind: .seconds(10))) { try $0.get("n", as: Int.self) } == 1)
+    #expect(try await follower.keyspace.run(.incr("n")) == 1)
+    #expect(try await follower.keyspace.read { try $0.get("n", as: Int.self) } == 1)
+    #expect(
+      try await follower.keyspace.with(consistency: .atMost(behind: .seconds(10))).read {
+        try $0.get("n", as: Int.self)
+      } == 1)
     let counts = try [
       field("tern_forwarded_commands", on: follower), field("tern_follower_reads", on: follower),
       field("connected_clients", on: leader),
@@ -33,29 +36,31 @@ import Testing
     #expect(counts == ["1", "1", clients])
   }
 
-  @Test func `a leader runs nothing in a database that it lacks`() throws {
+  @Test func `a leader runs nothing in a database that it lacks`() async throws {
     let cluster = SimulatedCluster(seed: 2, instances: 3)
     let follower = try roles(cluster).follower
-    #expect { try follower.leader(database: 16).run(.incr("n")) } throws: {
+    await #expect { try await follower.keyspace.with(database: 16).run(.incr("n")) } throws: {
       ($0 as? TernError)?.code == .noSuchDatabase
     }
-    #expect(try follower.leader(database: 3, durability: .disk).run(.incr("n")) == 1)
-    #expect(try follower.leader().run(.incr("n")) == 1)
+    #expect(try await follower.keyspace.with(database: 3).with(durability: .disk).run(.incr("n")) == 1)
+    #expect(try await follower.keyspace.run(.incr("n")) == 1)
   }
 
-  @Test func `a write whose reply is late has an unknown outcome, and does not overtake the next`() throws {
+  @Test func `a write whose reply is late has an unknown outcome, and does not overtake the next`() async throws {
     let cluster = SimulatedCluster(seed: 3, instances: 3)
     let (leader, follower) = try roles(cluster)
     // The follower connects to its leader first.
-    try follower.leader().run(.command("SET", "k", "first"))
+    try await follower.keyspace.run(.command("SET", "k", "first"))
     try cluster.setLag(.milliseconds(150), of: leader.name)
-    #expect { try follower.leader(within: .milliseconds(20)).run(.command("SET", "k", "old")) } throws: {
+    await #expect {
+      try await follower.keyspace.with(timeLimit: .milliseconds(20)).run(.command("SET", "k", "old"))
+    } throws: {
       ($0 as? TernError)?.code == .outcomeUnknown
     }
     try cluster.setLag(.zero, of: leader.name)
-    try follower.leader().run(.command("SET", "k", "new"))
+    try await follower.keyspace.run(.command("SET", "k", "new"))
     cluster.run(for: .seconds(2))
-    #expect(try cluster.get("k") == "new")
+    #expect(try await cluster.keyspace.get("k") == "new")
   }
 
   @Test func `insert and update are applied once if the leader fails before it answers`() async throws {
@@ -65,14 +70,14 @@ import Testing
       cluster.restartAll()
       #expect(cluster.run(for: .seconds(30), untilSettled: true))
       let follower = try roles(cluster).follower
-      let visits = follower.collection(Visit.self)
+      let visits = follower.keyspace.records(Visit.self)
       cluster.crashBeforeNextAcknowledgement()
       switch round {
       case 1: try await visits.insert(Visit(id: 1, count: 1))
       case 2: try await visits.update(1) { $0.count += 1 }
-      default: try await follower.leader().update(Key<Visit>("visit:1")) { $0?.count += 1 }
+      default: try await follower.keyspace.update(Key<Visit>("visit:1")) { $0?.count += 1 }
       }
-      #expect(try await visits.get(1, .leader)?.count == round && !cluster.crashesNext)
+      #expect(try await visits.get(1)?.count == round && !cluster.crashesNext)
     }
   }
 
@@ -81,9 +86,9 @@ import Testing
     let cluster = SimulatedCluster(seed: 5, instances: 3)
     let (leader, follower) = try roles(cluster)
     for instance in [leader, follower] {
-      let visits = instance.collection(Visit.self)
+      let visits = instance.keyspace.records(Visit.self)
       let first = try await visits.insert { id in
-        try cluster.set("tern:ids:visit", id - 1)
+        try cluster.redisClient.set("tern:ids:visit", id - 1)
         return Visit(id: id)
       }
       try await visits.delete(first.id)
@@ -96,23 +101,23 @@ import Testing
     let cluster = SimulatedCluster(seed: 6, instances: 3)
     let (leader, follower) = try roles(cluster)
     try cluster.putToSleep(leader.name)
-    let visits = follower.collection(Visit.self)
+    let visits = follower.keyspace.records(Visit.self)
     let visit = try await visits.insert { Visit(id: $0) }
-    #expect(try await visits.all(.leader).map(\.id) == [visit.id])
+    #expect(try await visits.all().map(\.id) == [visit.id])
   }
 
-  @Test func `a script that writes and then says READONLY runs once`() throws {
+  @Test func `a script that writes and then says READONLY runs once`() async throws {
     let cluster = SimulatedCluster(seed: 7, instances: 3)
     let script = "redis.call('INCR', KEYS[1]) return redis.error_reply('READONLY the account is frozen')"
-    #expect { try roles(cluster).follower.leader().run(.command("EVAL", script, 1, "n")) } throws: {
+    await #expect { try await roles(cluster).follower.keyspace.run(.command("EVAL", script, 1, "n")) } throws: {
       ($0 as? TernError)?.isOutcomeUnknown == true
     }
-    #expect(try cluster.get("n") == "1")
+    #expect(try await cluster.keyspace.get("n") == "1")
   }
 
   /// Counts on all instances under random faults. A linearizable read lies between the acknowledged increments and
   /// those that may have run.
-  private func violations(seed: UInt64, plants: QuorumPlants = []) -> [String] {
+  private func violations(seed: UInt64, plants: QuorumPlants = []) async -> [String] {
     let cluster = SimulatedCluster(seed: seed, instances: 3)
     for node in cluster.world.nodes {
       node.plants = plants
@@ -129,7 +134,8 @@ import Testing
       do {
         if writes { most += 1 }
         let seen =
-          try writes ? instance.leader().run(.incr("n")) : instance.read(.leader) { try $0.get("n", as: Int.self) ?? 0 }
+          try await writes
+          ? instance.keyspace.run(.incr("n")) : instance.keyspace.read { try $0.get("n", as: Int.self) ?? 0 }
         if !(least + (writes ? 1 : 0)...most ~= seen) {
           found.append("\(instance.name) saw \(seen), not \(least) to \(most)")
         }
@@ -144,14 +150,18 @@ import Testing
   }
 
   @Test(.long, arguments: testSeeds(1...3))
-  func `the calls of all instances are linearizable under faults`(seed: UInt64) {
-    #expect(violations(seed: seed) == [])
+  func `the calls of all instances are linearizable under faults`(seed: UInt64) async {
+    #expect(await violations(seed: seed) == [])
   }
 
   @Test(.long, .enabled(if: QuorumPlants.areCompiledIn), arguments: [Plant.readsBehindLeader, .repeatsForwarded])
-  func `the test finds bugs that are planted in the relay`(plant: Plant) {
+  func `the test finds bugs that are planted in the relay`(plant: Plant) async {
     // These seeds have found the bugs before. Another one may do so after a change of the simulator.
     let seeds: [UInt64] = [plant == .readsBehindLeader ? 22 : 14] + (1...60)
-    #expect(seeds.contains { violations(seed: $0, plants: [plant]).contains { $0.contains("saw") } })
+    var isFound = false
+    for seed in seeds where !isFound {
+      isFound = await violations(seed: seed, plants: [plant]).contains { $0.contains("saw") }
+    }
+    #expect(isFound)
   }
 }

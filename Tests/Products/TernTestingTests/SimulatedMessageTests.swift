@@ -15,8 +15,10 @@ import Testing
   }
 
   /// Subscribes on each node.
-  private func subscriptions(in cluster: SimulatedCluster) throws -> [String: MessageSubscription<Int>] {
-    Dictionary(uniqueKeysWithValues: try cluster.nodeNames.map { ($0, try cluster.subscribe(to: numbers, on: $0)) })
+  private func subscriptions(in cluster: SimulatedCluster) async throws -> [String: MessageSubscription<Int>] {
+    var all: [String: MessageSubscription<Int>] = [:]
+    for instance in cluster.instances { all[instance.name] = try await instance.keyspace.subscribe(to: numbers) }
+    return all
   }
 
   /// Ends all processes, and returns what their subscriptions have got. Nil stands for a gap.
@@ -36,28 +38,28 @@ import Testing
 
   @Test func `code for any store subscribes, and learns of a new leader`() async throws {
     let cluster: SimulatedCluster = settled(seed: 1)
-    let store: any KeyspaceTransacting = cluster
+    let store: TernKeyspace = cluster.keyspace
     var events = try await store.subscribe(to: numbers).makeAsyncIterator()
     try await store.publish(1, to: numbers)
     #expect(await events.next() == .message(1, channel: "numbers"))
     #expect(cluster.crashPrimary())
-    #expect(try cluster.publish(channel: "numbers", message: "2") == 1)
+    #expect(try cluster.redisClient.publish(channel: "numbers", message: "2") == 1)
     #expect(await events.next() == .missed(count: nil))
     #expect(await events.next() == .message(2, channel: "numbers"))
   }
 
   @Test func `a message that a minority has is never delivered, and those who had it report a gap`() async throws {
     let cluster: SimulatedCluster = settled(seed: 2)
-    let subscriptions = try subscriptions(in: cluster)
-    try await cluster.publish(1, to: numbers)
+    let subscriptions = try await subscriptions(in: cluster)
+    try await cluster.keyspace.publish(1, to: numbers)
     let leader: String = try #require(cluster.leader)
     try cluster.isolate(leader)
-    try cluster.write { db in try db.publish(-1, to: numbers) }
+    try cluster.writeUncommitted { db in try db.publish(-1, to: numbers) }
     cluster.advance(by: .seconds(8))
-    try await cluster.publish(2, to: numbers)
+    try await cluster.keyspace.publish(2, to: numbers)
     cluster.heal()
     #expect(cluster.run(for: .seconds(60), untilSettled: true))
-    try await cluster.publish(3, to: numbers)
+    try await cluster.keyspace.publish(3, to: numbers)
     cluster.advance(by: .seconds(1))
     for (name, values) in try await received(subscriptions, in: cluster) {
       #expect(values == (name == leader ? [1, nil, 2, 3] : [1, 2, 3]), "\(name)")
@@ -69,12 +71,12 @@ import Testing
     hasQuorum: Bool
   ) async throws {
     let cluster: SimulatedCluster = settled(seed: 3, nodes: 5)
-    let subscriptions = try subscriptions(in: cluster)
+    let subscriptions = try await subscriptions(in: cluster)
     if !hasQuorum {
       for name in cluster.nodeNames.filter({ $0 != cluster.leader }).prefix(3) { try cluster.isolate(name) }
     }
     for number in 0..<3 {
-      try cluster.write { db in try db.publish(number, to: numbers) }
+      try cluster.writeUncommitted { db in try db.publish(number, to: numbers) }
       cluster.advance(by: .milliseconds(hasQuorum ? 60 : 0))
     }
     if !hasQuorum { cluster.advance(by: .milliseconds(500)) }
@@ -88,14 +90,14 @@ import Testing
     seed: UInt64
   ) async throws {
     let cluster: SimulatedCluster = settled(seed: seed)
-    let subscriptions = try subscriptions(in: cluster)
+    let subscriptions = try await subscriptions(in: cluster)
     var faults: SimulatedCluster.Faults = .mixed
     // A subscription ends with its process.
     (faults.crashPeriod, faults.shutdownPeriod, faults.failingDiskPeriod) = (nil, nil, nil)
     cluster.sufferFaults(faults, for: .seconds(15))
     for number in 0..<100 {
       // The list records which of the messages were committed.
-      _ = try? cluster.write { db in
+      _ = try? cluster.writeUncommitted { db in
         try db.rpush("log", elements: [number])
         try db.publish(number, to: numbers)
       }
@@ -104,7 +106,7 @@ import Testing
     cluster.endFaults()
     #expect(cluster.run(for: .seconds(120), untilSettled: true))
     cluster.advance(by: .seconds(2))
-    let committed: [Int?] = try cluster.lrange("log", start: 0, stop: -1).map { $0.as(Int.self) }
+    let committed: [Int?] = try await cluster.keyspace.lrange("log", start: 0, stop: -1).map { $0.as(Int.self) }
     for (name, values) in try await received(subscriptions, in: cluster) {
       var rest: ArraySlice<Int?> = committed[...]
       for (index, run) in values.split(separator: nil, omittingEmptySubsequences: false).enumerated() {

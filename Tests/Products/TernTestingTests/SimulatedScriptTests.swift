@@ -7,7 +7,7 @@ import Testing
   private func run(seed: UInt64) throws -> (answers: [String], transcript: [String]) {
     let cluster = SimulatedCluster(seed: seed, clients: 0, durability: .quorum, storage: .always)
     try #require(cluster.run(for: .seconds(20), untilSettled: true))
-    try cluster.functionLoad(
+    try cluster.redisClient.functionLoad(
       functionCode: """
         #!lua name=dice
         redis.register_function('throw', function(keys)
@@ -16,12 +16,12 @@ import Testing
           return redis.call('LRANGE', keys[1], 0, -1)
         end)
         """)
-    try cluster.call(function: "throw", keys: ["thrown"])
-    try cluster.write { db in try db.call(function: "throw", keys: ["thrown"]) }
+    try cluster.redisClient.call(function: "throw", keys: ["thrown"])
+    try cluster.writeUncommitted { db in try db.call(function: "throw", keys: ["thrown"]) }
     #expect(cluster.crashPrimary())
-    let answers = try cluster.call(function: "throw", keys: ["thrown"], as: [String].self)
+    let answers = try cluster.redisClient.call(function: "throw", keys: ["thrown"], as: [String].self)
     #expect(answers.count == 3)
-    let order = try cluster.eval(
+    let order = try cluster.redisClient.eval(
       "local t = {} for k in pairs({a = 1, b = 2, c = 3}) do t[#t + 1] = k end return t", as: [String].self)
     return (answers + order, cluster.transcript)
   }

@@ -28,9 +28,9 @@ import Testing
     var acknowledged: [Int] = []
     for i in 0..<24 {
       let replies: [Reply?] = [
-        try? cluster.command("JSON.SET", "d\(i)", "$", "{\"n\":0}"),
-        try? cluster.command("FT.CREATE", "i\(i)", "ON", "JSON", "SCHEMA", "$.n", "AS", "n", "NUMERIC"),
-        try? cluster.command("JSON.NUMINCRBY", "d\(i)", "$.n", "\(i + 1)"),
+        try? cluster.redisClient.command("JSON.SET", "d\(i)", "$", "{\"n\":0}"),
+        try? cluster.redisClient.command("FT.CREATE", "i\(i)", "ON", "JSON", "SCHEMA", "$.n", "AS", "n", "NUMERIC"),
+        try? cluster.redisClient.command("JSON.NUMINCRBY", "d\(i)", "$.n", "\(i + 1)"),
       ]
       if replies.allSatisfy({ $0 != nil }) { acknowledged.append(i) }
       cluster.run(for: .milliseconds(500))

@@ -7,7 +7,9 @@ import Testing
 
 /// The time between a restore and the first upload of the restored node or cluster.
 @Suite struct AfterRestoreTests {
-  private func info(_ node: Node) throws -> String { try node.command("INFO", "persistence").as(String.self) ?? "" }
+  private func info(_ node: Node) throws -> String {
+    try node.standalone().command("INFO", "persistence").as(String.self) ?? ""
+  }
 
   /// A backup with one key. Unless its writer has stopped, it looks like the backup of a node that has crashed.
   private func backup(writerHasStopped: Bool) async throws -> MemoryStore {
@@ -16,7 +18,7 @@ import Testing
     configuration.backup = .init(to: .store(store))
     let node = try started(configuration)
     defer { node.stop() }
-    try node.set("key", "old")
+    try node.standalone().set("key", "old")
     try await waitUntil("the write in the backup") { (try? restoredKey(from: store)) == "old" }
     if writerHasStopped { node.stop() }
     let objects = store.objects.withLock { $0 }
@@ -30,7 +32,7 @@ import Testing
     configuration.restore = .init(from: .store(store))
     let node = try started(configuration)
     defer { node.stop() }
-    return try node.get("key", as: String.self)
+    return try node.standalone().get("key", as: String.self)
   }
 
   private func onThread<Value: Sendable>(_ body: @escaping @Sendable () throws -> Value) async throws -> Value {
@@ -62,7 +64,7 @@ import Testing
     try await onThread { [node = nodes[late]] in node.stop() }
     nodes[late] = try await member(late, directory: "empty")
     try await waitUntil("the late member as the leader") {
-      try? await nodes[late].leader.handOver(to: addresses[late])
+      try? await nodes[late].handOver(to: addresses[late])
       return try nodes[late].topology.role == .primary
     }
     try await nodes[late].keyspace.set("key", "new")
@@ -81,7 +83,7 @@ import Testing
     try node.start()
     defer { node.stop() }
     try await waitUntil("the doctor's finding") {
-      try "\(node.command("TERN", "DOCTOR"))".contains("has not begun its backup")
+      try "\(node.standalone().command("TERN", "DOCTOR"))".contains("has not begun its backup")
     }
     #expect(try info(node).contains("tern_backup_status:starting"))
     try TestClient(port: port).expectOK("REPLICAOF", "127.0.0.1", "\(try FreePorts.one())")
@@ -95,17 +97,17 @@ import Testing
     var variables = ["TERN_BACKUP": folder.path, "TERN_PERSISTENCE": "none"]
     let first = try started(Node.Configuration(environment: variables))
     try await waitUntil("the backup") { try info(first).contains("tern_backup_status:ok") }
-    try first.set("key", "good")
+    try first.standalone().set("key", "good")
     let written = Date()
     try await waitUntil("a later time") { Date().timeIntervalSince(written) > 0.01 }
     let moment = Date()
     try await waitUntil("a later time") { Date().timeIntervalSince(moment) > 0.01 }
-    try first.set("key", "mistake")
+    try first.standalone().set("key", "mistake")
     first.stop()
     let time = moment.formatted(Date.ISO8601FormatStyle(includingFractionalSeconds: true))
     variables["TERN_RESTORE_TO"] = time
     let second = try started(Node.Configuration(environment: variables))
     defer { second.stop() }
-    #expect(try second.get("key", as: String.self) == "good")
+    #expect(try second.standalone().get("key", as: String.self) == "good")
   }
 }

@@ -18,10 +18,12 @@ import Testing
   private func restored(_ key: String, from location: BackupLocation, at moment: Date? = nil) throws -> String? {
     let node: Node = try started { $0.restore = .init(from: location, at: moment) }
     defer { node.stop() }
-    return try node.get(key, as: String.self)
+    return try node.standalone().get(key, as: String.self)
   }
 
-  private func info(_ node: Node) throws -> String { try node.command("INFO", "persistence").as(String.self) ?? "" }
+  private func info(_ node: Node) throws -> String {
+    try node.standalone().command("INFO", "persistence").as(String.self) ?? ""
+  }
 
   private func awaitBackup(_ node: Node) async throws {
     try await waitUntil("a verified backup") { try node.figures["tern.backup.verified_age.seconds"] != nil }
@@ -36,7 +38,11 @@ import Testing
     for round in 0..<3 {
       let node: Node = try started(directory) { $0.backup = .init(to: location, restoresWhenEmpty: true) }
       try await awaitBackup(node)
-      if round == 2 { _ = try node.command("FLUSHALL") } else { try node.set("key", "round \(round)") }
+      if round == 2 {
+        _ = try node.standalone().command("FLUSHALL")
+      } else {
+        try node.standalone().set("key", "round \(round)")
+      }
       try await Task.sleep(for: .milliseconds(3))
       moments.append(Date())
       node.stop()
@@ -146,23 +152,23 @@ import Testing
   {
     let store: MemoryStore = MemoryStore()
     let first: Node = try started { $0.backup = .init(to: .store(store)) }
-    try first.write(database: 3) { try $0.set("key", "other database") }
-    try first.set("key", "first")
+    try first.standalone().write(database: 3) { try $0.set("key", "other database") }
+    try first.standalone().set("key", "first")
     first.stop()
     let directory: TemporaryDirectory = try TemporaryDirectory()
     let second: Node = try started(directory) {
       ($0.persistence, $0.backup) = (persistence, .init(to: .store(store), restoresWhenEmpty: true))
     }
-    #expect(try second.read(database: 3) { try $0.get("key", as: String.self) } == "other database")
+    #expect(try second.standalone().read(database: 3) { try $0.get("key", as: String.self) } == "other database")
     // Its own files have the data before any save.
     #expect(try restored("key", from: .folder(directory.path)) == "first")
-    try second.set("key", "second")
+    try second.standalone().set("key", "second")
     second.stop()
     #expect(try restored("key", from: .store(store)) == "second")
     let third: Node = try started(directory) {
       ($0.persistence, $0.restore) = (persistence, .init(from: .folder("/nonexistent")))
     }
-    #expect(try third.get("key", as: String.self) == "second")
+    #expect(try third.standalone().get("key", as: String.self) == "second")
     third.stop()
   }
 
@@ -171,12 +177,12 @@ import Testing
     let node: Node = try started { $0.backup = .init(to: .store(store)) }
     try await awaitBackup(node)
     store.fails.store(true, ordering: .relaxed)
-    try node.set("during", "failure")
+    try node.standalone().set("during", "failure")
     try await waitUntil("an alarm") { try info(node).contains("tern_backup_status:err") }
     #expect(try node.health.lines.joined().contains("cannot write its backup"))
     store.hangs.store(true, ordering: .relaxed)
     store.fails.store(false, ordering: .relaxed)
-    for _ in 0..<1000 { try node.write { _ = try $0.increment("n") } }
+    for _ in 0..<1000 { try node.standalone().write { _ = try $0.increment("n") } }
     store.hangs.store(false, ordering: .relaxed)
     try await waitUntil("the end of the alarm") { try info(node).contains("tern_backup_status:ok") }
     node.stop()
@@ -187,7 +193,7 @@ import Testing
   @Test func `an empty node does not bury the backup of another`() async throws {
     let store: MemoryStore = MemoryStore()
     let owner: Node = try started { $0.backup = .init(to: .store(store)) }
-    try owner.set("key", "owner")
+    try owner.standalone().set("key", "owner")
     owner.stop()
     let before: [String: Int] = try await store.list()
     let stranger: Node = try started { $0.backup = .init(to: .store(store), restoresWhenEmpty: false) }
@@ -200,11 +206,11 @@ import Testing
   {
     let store: MemoryStore = MemoryStore()
     let production: Node = try started { $0.backup = .init(to: .store(store), restoresWhenEmpty: true) }
-    try production.set("key", "one")
+    try production.standalone().set("key", "one")
     try await waitUntil("the write") { (try? restored("key", from: .store(store))) == "one" }
     let staging: Node = try started { $0.backup = .init(to: .store(store), restoresWhenEmpty: true) }
-    _ = try staging.command("FLUSHALL")
-    try production.set("key", "two")
+    _ = try staging.standalone().command("FLUSHALL")
+    try production.standalone().set("key", "two")
     production.stop()
     try await waitUntil("a refusal") { try info(staging).contains("tern_backup_status:err") }
     #expect(try restored("key", from: .store(store)) == "two")
@@ -236,7 +242,7 @@ import Testing
     }
     for value in ["old", "new"] {
       let node: Node = try start(in: "node")
-      try node.set("key", value)
+      try node.standalone().set("key", value)
       node.stop()
       if value == "old" { try FileManager.default.copyItem(atPath: home.file("node"), toPath: home.file("copy")) }
     }
@@ -245,7 +251,7 @@ import Testing
       try await waitUntil("a status") {
         try info(node).contains(restores ? "tern_backup_status:ok" : "tern_backup_status:err")
       }
-      #expect(try node.get("key", as: String.self) == (restores ? "new" : "old"))
+      #expect(try node.standalone().get("key", as: String.self) == (restores ? "new" : "old"))
       node.stop()
     }
     #expect(try restored("key", from: .store(store)) == "new")
@@ -267,19 +273,19 @@ import Testing
     let (store, directory): (MemoryStore, TemporaryDirectory) = (MemoryStore(), try TemporaryDirectory())
     let node: Node = try started(directory) { $0.backup = .init(to: .store(store)) }
     try await awaitBackup(node)
-    try node.set("key", "precious")
+    try node.standalone().set("key", "precious")
     try await Task.sleep(for: .milliseconds(3))
     let moment: Date = Date()
     try await Task.sleep(for: .milliseconds(3))
-    _ = try node.command("FLUSHALL")
+    _ = try node.standalone().command("FLUSHALL")
     try await waitUntil("the mistake") {
       try await BackupLocation.store(store).periods().last?.moments.upperBound ?? moment > moment
     }
     let past: Node = try started(directory) {
       ($0.backup, $0.restore) = (.init(to: .store(store)), .readOnly(from: .store(store), at: moment))
     }
-    #expect(try past.get("key", as: String.self) == "precious" && !info(past).contains("tern_backup"))
-    #expect(throws: TernError.self) { try past.set("key", "other") }
+    #expect(try past.standalone().get("key", as: String.self) == "precious" && !info(past).contains("tern_backup"))
+    #expect(throws: TernError.self) { try past.standalone().set("key", "other") }
     past.stop()
     node.stop()
     #expect(try restored("key", from: .store(store)) == nil && restored("key", from: .folder(directory.path)) == nil)
@@ -289,15 +295,16 @@ import Testing
     let store: MemoryStore = MemoryStore()
     let node: Node = try started { $0.backup = .init(to: .store(store)) }
     try await awaitBackup(node)
-    try node.set("large", String(repeating: "x", count: 70 << 20))
-    try node.set("key", "after")
+    try node.standalone().set("large", String(repeating: "x", count: 70 << 20))
+    try node.standalone().set("key", "after")
     try await waitUntil("the write") { try await store.list().keys.count { $0.hasSuffix(".log") } > 17 }
     node.stop()
     #expect(try await BackupLocation.store(store).periods().count == 1)
     let again: Node = try started { $0.backup = .init(to: .store(store), restoresWhenEmpty: true) }
     try await awaitBackup(again)
     #expect(
-      try again.get("key", as: String.self) == "after" && again.command("STRLEN", "large").as(Int.self) == 70 << 20)
+      try again.standalone().get("key", as: String.self) == "after"
+        && again.standalone().command("STRLEN", "large").as(Int.self) == 70 << 20)
     again.stop()
   }
 
@@ -306,11 +313,11 @@ import Testing
       try TemporaryDirectory(), try TemporaryDirectory()
     )
     let stray: Node = try started(directory) { $0.persistence = .snapshots }
-    try stray.set("key", "stray")
+    try stray.standalone().set("key", "stray")
     stray.stop()
     try FileManager.default.copyItem(atPath: directory.file("dump.rdb"), toPath: place.file("dump.rdb"))
     let node: Node = try started { $0.backup = .init(to: .folder(place.path)) }
-    try node.set("key", "value")
+    try node.standalone().set("key", "value")
     node.stop()
     #expect(try restored("key", from: .folder(place.path)) == "value")
     let error: TernError? = #expect(throws: TernError.self) {
@@ -322,7 +329,7 @@ import Testing
   @Test func `verification notices a damaged object, and a new snapshot repairs the backup`() async throws {
     let store: MemoryStore = MemoryStore()
     let node: Node = try started { ($0.backup, $0.text) = (.init(to: .store(store)), "tern-backup-verify-interval 1") }
-    try node.set("key", "value")
+    try node.standalone().set("key", "value")
     try await awaitBackup(node)
     let damaged: [String] = store.objects.withLock {
       $0 = $0.mapValues { Array($0.dropLast()) }
@@ -339,7 +346,7 @@ import Testing
     let store: MemoryStore = MemoryStore()
     let node: Node = try started { $0.backup = .init(to: .store(store)) }
     try await awaitBackup(node)
-    try node.set("key", "value")
+    try node.standalone().set("key", "value")
     node.stop()
     store.objects.withLock { $0 = $0.mapValues { $0.map { $0 ^ 0x55 } } }
     #expect(throws: TernError.self) { try started { $0.backup = .init(to: .store(store), restoresWhenEmpty: true) } }
@@ -353,7 +360,7 @@ import Testing
     var last: String = ""
     try await waitUntil("the removal of the first snapshot") {
       last = (0..<100).map { _ in UUID().uuidString }.joined()
-      try node.set("key", last)
+      try node.standalone().set("key", last)
       return try await store.list().keys.allSatisfy { !oldest.contains($0) }
     }
     node.stop()

@@ -17,7 +17,7 @@ import Testing
     if wasProbedBefore { try await waitUntil("the node is not ready") { try node.health.isReady } }
     let (hasEntered, hasProbed) = (DispatchSemaphore(value: 0), DispatchSemaphore(value: 0))
     async let wasProbedMeanwhile = onThread {
-      try? node.write { _ in
+      try? node.standalone().write { _ in
         hasEntered.signal()
         return hasProbed.wait(timeout: .now() + 20) == .success
       }
@@ -34,24 +34,24 @@ import Testing
   @Test func `a closure that reads without the lock takes part in no deadlock`() async throws {
     let (read, written) = (try started(), try started())
     defer { for node in [read, written] { node.stop() } }
-    try read.set("k", "v")
+    try read.standalone().set("k", "v")
     let (isReading, isWriting) = (DispatchSemaphore(value: 0), DispatchSemaphore(value: 0))
     async let reader = onThread { () -> TernError.Code? in
       // Many reads in a row open the keyspace to readers without the lock.
-      for _ in 0..<10_000 { _ = try? read.get("k", as: String.self) }
-      let outcome = try? read.withBytes(at: "k") { _ -> [TernError.Code?] in
+      for _ in 0..<10_000 { _ = try? read.standalone().get("k", as: String.self) }
+      let outcome = try? read.standalone().withBytes(at: "k") { _ -> [TernError.Code?] in
         isReading.signal()
         isWriting.wait()
-        return [code { try written.set("k", "v") }]
+        return [code { try written.standalone().set("k", "v") }]
       }
       return outcome?.first ?? .other
     }
     async let writer = onThread {
       isReading.wait()
       return code {
-        try written.write { _ in
+        try written.standalone().write { _ in
           isWriting.signal()
-          try read.set("k", "w")
+          try read.standalone().set("k", "w")
         }
       }
     }
@@ -62,17 +62,17 @@ import Testing
   func `of two closures without the lock that write to each other's nodes, one throws`(isContested: Bool) async throws {
     let nodes = [try started(), try started()]
     defer { for node in nodes { node.stop() } }
-    for node in nodes { try node.set("k", "v") }
+    for node in nodes { try node.standalone().set("k", "v") }
     let hasEntered = [DispatchSemaphore(value: 0), DispatchSemaphore(value: 0)]
     @Sendable func nest(_ own: Int) -> TernError.Code? {
       // Many reads in a row open the keyspace to readers without the lock.
-      for _ in 0..<10_000 { _ = try? nodes[own].get("k", as: String.self) }
-      let outcome = try? nodes[own].withBytes(at: "k") { _ -> [TernError.Code?] in
+      for _ in 0..<10_000 { _ = try? nodes[own].standalone().get("k", as: String.self) }
+      let outcome = try? nodes[own].standalone().withBytes(at: "k") { _ -> [TernError.Code?] in
         hasEntered[own].signal()
         hasEntered[1 - own].wait()
         // The other node's event loop takes its lock at the next tick, and waits for its reader.
         while isContested, nodes[1 - own].host.reserveLock() { nodes[1 - own].host.endReservation() }
-        return [code { try nodes[1 - own].set("k", "w") }]
+        return [code { try nodes[1 - own].standalone().set("k", "w") }]
       }
       return outcome?.first ?? .other
     }
@@ -91,14 +91,14 @@ import Testing
     @Sendable func nest(_ own: Int) -> TernError.Code? {
       let other = nodes[1 - own]
       return code {
-        try nodes[own].write { _ in
+        try nodes[own].standalone().write { _ in
           hasEntered[own].signal()
           hasEntered[1 - own].wait()
           switch call {
-          case .get: _ = try other.get("k", as: String.self)
-          case .set: try other.set("k", "v")
-          case .write: try other.write { try $0.set("k", "v") }
-          case .command: _ = try other.command("INCR", "n")
+          case .get: _ = try other.standalone().get("k", as: String.self)
+          case .set: try other.standalone().set("k", "v")
+          case .write: try other.standalone().write { try $0.set("k", "v") }
+          case .command: _ = try other.standalone().command("INCR", "n")
           }
         }
       }

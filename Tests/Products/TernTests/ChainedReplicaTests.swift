@@ -11,13 +11,13 @@ import VirtualClock
     let port = try #require(members[(first + 1) % 3].port)
     let replica = try trio.clock.startNode(.init(replicaOf: .init(host: "127.0.0.1", port: port)))
     for round in 1...4 {
-      #expect(try await replica.leader(within: .seconds(60)).increment("n") == round)
+      #expect(try await replica.keyspace.with(timeLimit: .seconds(60)).increment("n") == round)
       let next = try #require(members[(first + round) % 3].port)
       try await trio.clock.wait(for: "the handover") {
-        (try? await members[0].leader.handOver(to: "127.0.0.1:\(next)")) != nil
+        (try? await members[0].handOver(to: "127.0.0.1:\(next)")) != nil
       }
     }
-    #expect(try await replica.transaction { try $0.increment("n") } == 5)
+    #expect(try await replica.keyspace.transaction { try $0.increment("n") } == 5)
     replica.stop()
     await trio.stopAll()
   }

@@ -27,21 +27,22 @@ import Testing
   @Test func `changes come in order, exactly once, from wherever one stopped`() async throws {
     let node = try makeNode()
     defer { node.stop() }
-    let changes = try node.changes(matching: "k*")
+    let data = try node.standalone()
+    let changes = try await node.keyspace.changes(matching: "k*")
     let client = try TestClient(port: try #require(node.port))
-    try node.set("k1", "a")
-    try node.set("other", "b")
+    try data.set("k1", "a")
+    try data.set("other", "b")
     _ = try client.command("SELECT", "2")
     _ = try client.command("MSET", "k2", "1", "k3", "2", "x", "3")
-    try node.write { db in
+    try data.write { db in
       try db.increment("k4")
       try db.increment("ignored")
       try db.rpush("k5", elements: ["1"])
       db.delete("k1")
     }
     _ = try client.command("PUBLISH", "k", "no change")
-    try node.expire("k4", in: .seconds(100))
-    try node.write { $0.removeAll() }
+    try data.expire("k4", in: .seconds(100))
+    try data.write { $0.removeAll() }
     let all = try await take(8, changes)
     #expect(
       all.map { "\($0.database) \($0.command) \($0.key?.description ?? "-")" } == [
@@ -50,7 +51,7 @@ import Testing
     // Resumes after each of them, also in the middle of a transaction; positions survive as text.
     for i in 0..<7 {
       let position = try #require(ChangePosition(all[i].position.description))
-      let rest = try await take(7 - i, node.changes(matching: "k*", from: position))
+      let rest = try await take(7 - i, node.keyspace.changes(matching: "k*", from: position))
       #expect(rest.map(\.position) == all[(i + 1)...].map(\.position), "from \(i)")
       #expect(rest.map(\.arguments) == all[(i + 1)...].map(\.arguments))
     }
@@ -59,34 +60,35 @@ import Testing
   @Test func `undone changes are not in the feed`() async throws {
     let node = try makeNode()
     defer { node.stop() }
-    let changes = try node.changes()
+    let changes = try await node.keyspace.changes()
     struct Undo: Error {}
     #expect(throws: Undo.self) {
-      try node.write { db in
+      try node.standalone().write { db in
         try db.set("a", 1)
         throw Undo()
       }
     }
-    try node.set("b", 2)
+    try node.standalone().set("b", 2)
     #expect(try await take(1, changes).map(\.key) == ["b"])
   }
 
   @Test func `old and new values are those around each change`() async throws {
     let node = try makeNode()
     defer { node.stop() }
-    try node.set("n", 5)
-    try node.hset("h", field: "a", value: 1)
-    try node.rpush("l", elements: ["x", "y"])
-    let (snapshot, changes) = try node.snapshotWithChanges(values: true)
-    try node.increment("n")
-    try node.write { db in
+    let data = try node.standalone()
+    try data.set("n", 5)
+    try data.hset("h", field: "a", value: 1)
+    try data.rpush("l", elements: ["x", "y"])
+    let (snapshot, changes) = try await node.keyspace.snapshotWithChanges(values: true)
+    try data.increment("n")
+    try data.write { db in
       try db.hset("h", field: "b", value: 2)
       try db.hset("h", field: "a", value: 3)
       try db.rename("l", newkey: "m")
     }
-    try node.del(keys: ["n"])
-    try node.flushall()
-    try node.set("n", "again")
+    try data.del(keys: ["n"])
+    try data.flushall()
+    try data.set("n", "again")
     let all = try await take(8, changes)
     #expect(all[0].oldValue == .string("5") && all[0].newValue == .string("6"))
     #expect(all[1].oldValue == .hash([.init(name: "a", value: "1")]))
@@ -102,34 +104,39 @@ import Testing
   @Test func `a consumer that is too slow gets an error, and delays no one`() async throws {
     let node = try makeNode { $0.changeLogBytes = 100_000 }
     defer { node.stop() }
-    let changes = try node.changes()
-    try node.set("a", 1)
+    let changes = try await node.keyspace.changes()
+    try node.standalone().set("a", 1)
     let first = try await take(1, changes)[0]
-    for i in 0..<400 { try node.set("k", String(repeating: "v\(i)", count: 3000)) }
+    for i in 0..<400 { try node.standalone().set("k", String(repeating: "v\(i)", count: 3000)) }
     // The log is trimmed by the tick.
     var failure: TernError.Code?
     for _ in 0..<200 where failure == nil {
-      failure = code { _ = try node.changes(from: first.position) }
+      failure = await code { _ = try await node.keyspace.changes(from: first.position) }
       if failure == nil { try await Task.sleep(for: .milliseconds(10)) }
     }
     #expect(failure == .tooOld)
     await #expect { try await take(1000, changes) } throws: { ($0 as? TernError)?.code == .tooOld }
     #expect(
-      code { _ = try node.changes(from: ChangePosition("\(String(repeating: "a", count: 40)):0:0:0")) } == .tooOld)
+      await code {
+        _ = try await node.keyspace.changes(from: ChangePosition("\(String(repeating: "a", count: 40)):0:0:0"))
+      } == .tooOld)
     #expect(
-      code { _ = try node.changes(from: ChangePosition("\(String(repeating: "a", count: 40)):\(Int64.max):0:0")) }
+      await code {
+        _ = try await node.keyspace.changes(
+          from: ChangePosition("\(String(repeating: "a", count: 40)):\(Int64.max):0:0"))
+      }
         == .tooOld)
     #expect(ChangePosition("a:b:c") == nil && ChangePosition("a:-1:0:0") == nil)
   }
 
   @Test func `a feed ends with its task, and with its node`() async throws {
     let node = try makeNode()
-    let changes = try node.changes()
+    let changes = try await node.keyspace.changes()
     let task = Task { try await take(1, changes) }
     try await Task.sleep(for: .milliseconds(20))
     task.cancel()
     await #expect(throws: CancellationError.self) { try await task.value }
-    let open = try node.changes()
+    let open = try await node.keyspace.changes()
     let last = Task { try await take(1, open) }
     try await Task.sleep(for: .milliseconds(20))
     node.stop()
@@ -138,15 +145,15 @@ import Testing
 
   @Test func `a replica has the same feed, which continues when the replica is promoted`() async throws {
     let primary = try makeNode { $0.text = "repl-diskless-sync-delay 0" }
-    try primary.set("before", 1)
+    try primary.standalone().set("before", 1)
     let port = try #require(primary.port)
     let replica = try makeNode { $0.replicaOf = .init(host: "127.0.0.1", port: port) }
     defer { replica.stop() }
-    for _ in 0..<2000 where try !replica.exists("before") { try await Task.sleep(for: .milliseconds(5)) }
-    let here = try primary.changes()
-    let there = try replica.changes()
+    for _ in 0..<2000 where try !replica.localData.exists("before") { try await Task.sleep(for: .milliseconds(5)) }
+    let here = try await primary.keyspace.changes()
+    let there = try await replica.keyspace.with(consistency: .local).changes()
     for i in 0..<50 {
-      try primary.write { db in
+      try primary.standalone().write { db in
         try db.set("k\(i)", i)
         try db.increment("sum", by: i)
       }
@@ -157,9 +164,9 @@ import Testing
     primary.stop()
     let client = try TestClient(port: try #require(replica.port))
     #expect(try client.command("REPLICAOF", "NO", "ONE").text == "OK")
-    try replica.set("after", 1)
+    try replica.localData.set("after", 1)
     // The new primary's feed continues where the consumer of the old one stopped.
-    let rest = try await take(51, replica.changes(from: a[49].position))
+    let rest = try await take(51, replica.keyspace.with(consistency: .local).changes(from: a[49].position))
     #expect(rest.prefix(50).map(\.arguments) == a[50...].map(\.arguments))
     #expect(rest.last?.key == "after")
   }
@@ -171,7 +178,7 @@ import Testing
       $0.text = "repl-diskless-sync-delay 0"
       $0.replicaOf = .init(host: "127.0.0.1", port: port)
     }
-    try await waitUntil("no full sync") { try replica.exists("before") }
+    try await waitUntil("no full sync") { try replica.localData.exists("before") }
     return replica
   }
 
@@ -183,44 +190,46 @@ import Testing
   @Test func `a follower that has yet to come to the place waits for it`() async throws {
     let primary = try makeNode { $0.text = "repl-diskless-sync-delay 0\nrepl-ping-replica-period 3600" }
     defer { primary.stop() }
-    try primary.set("before", 1)
+    try primary.standalone().set("before", 1)
     let replica = try await makeReplica(of: primary)
     defer { replica.stop() }
-    let changes = try primary.changes()
-    for i in 0..<3 { try primary.set("k\(i)", i) }
+    let changes = try await primary.keyspace.changes()
+    for i in 0..<3 { try primary.standalone().set("k\(i)", i) }
     let seen = try await take(3, changes)
     // Where the next write will end, which is as long as the one before.
     let end = 2 * seen[2].position.offset - seen[1].position.offset
     let position = try #require(ChangePosition("\(seen[2].position.log.replid):\(end):0:0"))
-    #expect(code { _ = try primary.changes(from: position) } == .tooOld)
-    let late = try replica.changes(from: position)
+    #expect(await code { _ = try await primary.keyspace.changes(from: position) } == .tooOld)
+    let late = try await replica.keyspace.with(consistency: .local).changes(from: position)
     let next = Task { try await take(1, late) }
-    for i in 3..<5 { try primary.set("k\(i)", i) }
+    for i in 3..<5 { try primary.standalone().set("k\(i)", i) }
     #expect(try await next.value.map(\.key) == ["k4"])
     // A position that the leader does not know either will never be reached.
     let foreign = try #require(ChangePosition("\(String(repeating: "a", count: 40)):\(end):0:0"))
-    await #expect { try await take(1, replica.changes(from: foreign)) } throws: { ($0 as? TernError)?.code == .tooOld }
+    await #expect { try await take(1, replica.keyspace.with(consistency: .local).changes(from: foreign)) } throws: {
+      ($0 as? TernError)?.code == .tooOld
+    }
   }
 
   @Test func `a follower that was behind at a failover continues from the position of its former leader`() async throws
   {
     let primary = try makeNode { $0.text = "repl-diskless-sync-delay 0" }
     defer { primary.stop() }
-    try primary.set("before", 1)
+    try primary.standalone().set("before", 1)
     let successor = try await makeReplica(of: primary)
     defer { successor.stop() }
     let behind = try await makeReplica(of: primary)
     defer { behind.stop() }
     // No server listens on this port.
     try follow(behind, "127.0.0.1", "1")
-    let changes = try primary.changes()
-    for i in 0..<3 { try primary.set("k\(i)", i) }
+    let changes = try await primary.keyspace.changes()
+    for i in 0..<3 { try primary.standalone().set("k\(i)", i) }
     let seen = try await take(3, changes)
-    try await waitUntil("the successor does not follow") { try successor.exists("k2") }
+    try await waitUntil("the successor does not follow") { try successor.localData.exists("k2") }
     primary.stop()
     try follow(successor, "NO", "ONE")
-    try successor.set("after", 1)
-    let rest = try behind.changes(from: seen[1].position)
+    try successor.localData.set("after", 1)
+    let rest = try await behind.keyspace.with(consistency: .local).changes(from: seen[1].position)
     let port = try #require(successor.port)
     try follow(behind, "127.0.0.1", "\(port)")
     #expect(try await take(2, rest).map(\.key) == ["k2", "after"])
@@ -250,9 +259,9 @@ import Testing
   @Test func `a feed continues after a restart, from the append only file`() async throws {
     let folder = TemporaryFolder()
     var node = try folderNode(folder)
-    let changes = try node.changes()
+    let changes = try await node.keyspace.changes()
     for i in 0..<100 {
-      try node.write(database: i % 3) { db in
+      try node.standalone().write(database: i % 3) { db in
         try db.set("k\(i)", i)
         try db.increment("sum", by: i)
       }
@@ -261,14 +270,17 @@ import Testing
     node.stop()
     node = try folderNode(folder)
     // Resumes after several of them at once, also from the middle of a transaction.
-    let feeds = try [0, 1, 6, 101, 198, 199].map { i in (first[(i + 1)...], try node.changes(from: first[i].position)) }
-    try node.set("behind", 1)
+    var feeds: [(ArraySlice<Change>, Changes)] = []
+    for i in [0, 1, 6, 101, 198, 199] {
+      feeds.append((first[(i + 1)...], try await node.keyspace.changes(from: first[i].position)))
+    }
+    try node.standalone().set("behind", 1)
     for (wanted, changes) in feeds {
       let seen = try await take(wanted.count + 1, changes)
       #expect(seen.dropLast().map(\.arguments) == wanted.map(\.arguments) && seen.last?.key == "behind")
       #expect(seen.dropLast().map(\.database) == wanted.map(\.database) && seen.last?.database == 0)
       // The new name of the history is good for all of it.
-      let again = try node.changes(from: seen[0].position)
+      let again = try await node.keyspace.changes(from: seen[0].position)
       #expect(try await take(wanted.count, again).map(\.arguments) == seen.dropFirst().map(\.arguments))
     }
     node.stop()
@@ -278,20 +290,21 @@ import Testing
     let folder = TemporaryFolder()
     let node = try folderNode(folder, memory: 100_000)
     defer { node.stop() }
-    let slow = try node.changes()
-    try node.set("first", 1)
+    let db = try node.standalone()
+    let slow = try await node.keyspace.changes()
+    try db.set("first", 1)
     let first = try await take(1, slow)[0]
     let value = String(repeating: "v", count: 5000)
-    for i in 0..<2000 { try node.set("k\(i)", value) }
+    for i in 0..<2000 { try db.set("k\(i)", value) }
     // The tick trims the log, so that ten megabytes are no longer in memory.
     try await waitUntil("the log was not trimmed") { try node.figuresOfLog() < 5_000_000 }
-    let fresh = try node.changes(from: first.position)
+    let fresh = try await node.keyspace.changes(from: first.position)
     for changes in [slow, fresh] {
       let all = try await take(2000, changes)
       #expect(all.map { $0.key.map(String.init) } == (0..<2000).map { "k\($0)" })
     }
-    let rest = try node.changes(from: first.position)
-    try node.set("last", 2)
+    let rest = try await node.keyspace.changes(from: first.position)
+    try db.set("last", 2)
     #expect(try await take(2001, rest).last?.key == "last")
   }
 
@@ -299,22 +312,25 @@ import Testing
     let folder = TemporaryFolder()
     let node = try folderNode(folder, memory: 100_000, "tern-repl-disk-backlog-size 0")
     defer { node.stop() }
-    let slow = try node.changes()
-    try node.set("first", 1)
+    let slow = try await node.keyspace.changes()
+    try node.standalone().set("first", 1)
     let first = try await take(1, slow)[0]
-    for i in 0..<1000 { try node.set("k\(i)", String(repeating: "v", count: 5000)) }
-    try await waitUntil("not too old") { code { _ = try node.changes(from: first.position) } == .tooOld }
+    for i in 0..<1000 { try node.standalone().set("k\(i)", String(repeating: "v", count: 5000)) }
+    try await waitUntil("not too old") {
+      await code { _ = try await node.keyspace.changes(from: first.position) } == .tooOld
+    }
     await #expect { try await take(1001, slow) } throws: { ($0 as? TernError)?.code == .tooOld }
   }
 
   @Test func `a change of another database says which, and its values are those there`() async throws {
     let node = try makeNode()
     defer { node.stop() }
+    let db = try node.standalone()
     let client = try TestClient(port: try #require(node.port))
-    try node.set("a", 1)
-    try node.set("b", 2)
-    try node.write(database: 5) { try $0.set("b", "old") }
-    let (_, changes) = try node.snapshotWithChanges(values: true)
+    try db.set("a", 1)
+    try db.set("b", 2)
+    try db.write(database: 5) { try $0.set("b", "old") }
+    let (_, changes) = try await node.keyspace.snapshotWithChanges(values: true)
     for words in [
       ["MOVE", "a", "5"], ["COPY", "b", "c", "DB", "5"], ["COPY", "b", "b", "DB", "5", "REPLACE"], ["COPY", "b", "d"],
     ] {
@@ -322,8 +338,8 @@ import Testing
       #expect(try client.receiveOrEnd() == .integer(1), "\(words)")
     }
     #expect(try client.command("SWAPDB", "0", "5").text == "OK")
-    try node.increment("a")
-    try node.write(database: 5) { try $0.increment("b") }
+    try db.increment("a")
+    try db.write(database: 5) { try $0.increment("b") }
     let all = try await take(8, changes)
     #expect(
       all.map { "\($0.database) \($0.command) \($0.key?.description ?? "-")" } == [
@@ -335,7 +351,7 @@ import Testing
         nil, .string("1"), .string("2"), .string("2"), .string("2"), nil, .string("2"), .string("3"),
       ])
     for i in 0..<6 {
-      let rest = try await take(7 - i, node.changes(from: all[i].position))
+      let rest = try await take(7 - i, node.keyspace.changes(from: all[i].position))
       #expect(rest.map(\.database) == all[(i + 1)...].map(\.database))
     }
   }
@@ -343,33 +359,36 @@ import Testing
   @Test func `values are right after flushes and exchanges of databases, and for empty streams`() async throws {
     let node = try makeNode()
     defer { node.stop() }
-    for database in 0..<4 { try node.write(database: database) { try $0.set("k", "in \(database)") } }
-    _ = try node.xadd("x", idSelector: .id("1-1"), data: [.init(field: "f", value: "v")])
-    try node.xdel("x", ids: ["1-1"])
-    let (_, changes) = try node.snapshotWithChanges(matching: "[kx]", values: true)
-    try node.swapdb(index1: 1, index2: 2)
-    try node.write(database: 1) { try $0.append("k", "!") }
-    try node.write(database: 3) { $0.removeAll() }
-    try node.write(database: 3) { try $0.append("k", "new") }
-    _ = try node.xadd("x", idSelector: .id("2-1"), data: [.init(field: "f", value: "v")])
-    try node.set("other", 1)
-    try node.flushall()
-    try node.write(database: 2) { try $0.append("k", "empty") }
+    let db = try node.standalone()
+    for database in 0..<4 { try db.write(database: database) { try $0.set("k", "in \(database)") } }
+    _ = try db.xadd("x", idSelector: .id("1-1"), data: [.init(field: "f", value: "v")])
+    try db.xdel("x", ids: ["1-1"])
+    let (_, changes) = try await node.keyspace.snapshotWithChanges(matching: "[kx]", values: true)
+    try db.swapdb(index1: 1, index2: 2)
+    try db.write(database: 1) { try $0.append("k", "!") }
+    try db.write(database: 3) { $0.removeAll() }
+    try db.write(database: 3) { try $0.append("k", "new") }
+    _ = try db.xadd("x", idSelector: .id("2-1"), data: [.init(field: "f", value: "v")])
+    try db.set("other", 1)
+    try db.flushall()
+    try db.write(database: 2) { try $0.append("k", "empty") }
     let all = try await take(7, changes)
     #expect(all.map(\.command) == ["SWAPDB", "APPEND", "FLUSHDB", "APPEND", "XADD", "FLUSHALL", "APPEND"])
     #expect(all[1].oldValue == .string("in 2") && all[1].newValue == .string("in 2!"))
     #expect(all[3].oldValue == nil && all[3].newValue == .string("new"))
-    #expect(all[4].oldValue == .stream([]) && all[4].newValue?.kind == .stream)
+    let added = KeyspaceContent.Entry(id: "2-1", fields: [.init(name: "f", value: "v")])
+    #expect(all[4].oldValue == .stream([]) && all[4].newValue == .stream([added]))
     #expect(all[6].oldValue == nil && all[6].newValue == .string("empty"))
   }
 
   @Test(.timeLimit(.minutes(2))) func `a command of many parts, and of megabytes, is one change`() async throws {
     let node = try makeNode()
     defer { node.stop() }
-    let changes = try node.changes()
-    try node.sadd("s", members: Array(0..<100_000))
-    try node.set("big", String(repeating: "x", count: 20 << 20))
-    try node.set("end", 1)
+    let db = try node.standalone()
+    let changes = try await node.keyspace.changes()
+    try db.sadd("s", members: Array(0..<100_000))
+    try db.set("big", String(repeating: "x", count: 20 << 20))
+    try db.set("end", 1)
     let all = try await take(3, changes)
     #expect(all.map { $0.key?.description } == ["s", "big", "end"])
     #expect(all[0].arguments.count == 100_001 && all[1].arguments[1].count == 20 << 20)
@@ -378,16 +397,17 @@ import Testing
   @Test func `ends of keys' times and evictions are changes as well`() async throws {
     let node = try makeNode()
     defer { node.stop() }
-    let changes = try node.changes()
-    try node.set("soon", 1, expiresIn: .milliseconds(20))
-    try node.hset("h", field: "f", value: 1)
-    try node.hset("h", field: "g", value: 1)
-    try node.hpexpire("h", milliseconds: 20, fields: ["f"])
+    let db = try node.standalone()
+    let changes = try await node.keyspace.changes()
+    try db.set("soon", 1, expiresIn: .milliseconds(20))
+    try db.hset("h", field: "f", value: 1)
+    try db.hset("h", field: "g", value: 1)
+    try db.hpexpire("h", milliseconds: 20, fields: ["f"])
     let all = try await take(6, changes)
     #expect(all.prefix(4).map(\.key) == ["soon", "h", "h", "h"])
     #expect(Set(all[4...].map { "\($0.command) \($0.key?.description ?? "")" }) == ["DEL soon", "HDEL h"])
     let client = try TestClient(port: try #require(node.port))
-    try node.set("victim", 1)
+    try db.set("victim", 1)
     _ = try await take(1, changes)
     #expect(try client.command("CONFIG", "SET", "maxmemory-policy", "allkeys-random").text == "OK")
     #expect(try client.command("CONFIG", "SET", "maxmemory", "1").text == "OK")

@@ -104,7 +104,7 @@ import VirtualClock
     let node: Node = try await fleet.start(0)
     let cause: String = "1 of 3 instances are running"
     try await fleet.clock.wait(for: cause) { try node.health.lines.contains { $0.contains(cause) } }
-    let error = #expect(throws: TernError.self) { try node.set("a", 1) }
+    let error = #expect(throws: TernError.self) { try node.localData.set("a", 1) }
     #expect(error?.message.contains("\(cause). If instances are missing, start them") == true)
     await fleet.stop(0)
   }
@@ -122,8 +122,8 @@ import VirtualClock
     let fleet: Fleet = try Fleet()
     for number in 0...2 { try await fleet.start(number) }
     try await fleet.settle()
-    try await fleet.all[0].leader.set("a", 1)
-    #expect(try await fleet.all[0].leader.get("a", as: Int.self) == 1)
+    try await fleet.all[0].keyspace.set("a", 1)
+    #expect(try await fleet.all[0].keyspace.get("a", as: Int.self) == 1)
     await fleet.stop(0)
 
     for persistence: Node.Configuration.Persistence in [.appendOnly(.everySecond), .snapshots] {
@@ -141,7 +141,7 @@ import VirtualClock
 
     try FileManager.default.removeItem(atPath: fleet.folder.path + "/0/tern-quorum.state")
     try await fleet.runAlone(0, .appendOnly(.everySecond)) { node in
-      let next = try await node.leader.incr("a")
+      let next = try await node.keyspace.incr("a")
       #expect(next == 2)
     }
   }
@@ -153,13 +153,13 @@ import VirtualClock
     func conflicts() throws -> Double {
       try fleet.all.reduce(0) { try $0 + ($1.figures["tern.transactions.conflicts"] ?? 0) }
     }
-    for node in fleet.all { _ = try await node.leader.incr("n") }
+    for node in fleet.all { _ = try await node.keyspace.incr("n") }
     #expect(try conflicts() == 0 && fleet.all[0].figures["tern.cluster.failure_tolerance"] == 1)
     for _ in 0..<200 where try conflicts() == 0 {
       try await withThrowingDiscardingTaskGroup { group in
         for node in fleet.all {
           group.addTask {
-            try await node.transaction { db in _ = try db.set("n", (db.get("n", as: Int.self) ?? 0) + 1) }
+            try await node.keyspace.transaction { db in _ = try db.set("n", (db.get("n", as: Int.self) ?? 0) + 1) }
           }
         }
       }
@@ -179,16 +179,16 @@ import VirtualClock
     }
     let fleet: Fleet = try Fleet()
     try await fleet.runAlone(turn, persistence) { node in
-      for _ in 1...3 { try await node.collection(Note.self).insert { Note(id: $0, author: "ada") } }
+      for _ in 1...3 { try await node.keyspace.records(Note.self).insert { Note(id: $0, author: "ada") } }
     }
-    for number in 0...2 { _ = try await fleet.start(number).collection(Note.self) }
+    for number in 0...2 { _ = try await fleet.start(number).keyspace.records(Note.self) }
     try await fleet.settle()
     await fleet.stop(turn)
     for node in fleet.all {
-      let notes: RecordCollection<Note> = node.collection(Note.self)
-      try await fleet.clock.wait(for: "the records") { (try? await notes.where(\.author == "ada").count(.leader)) == 3 }
+      let notes: TernRecords<Note> = node.keyspace.records(Note.self)
+      try await fleet.clock.wait(for: "the records") { (try? await notes.where(\.author == "ada").count()) == 3 }
     }
-    #expect(try await fleet.all[0].collection(Note.self).insert { Note(id: $0, author: "bob") }.id > 3)
+    #expect(try await fleet.all[0].keyspace.records(Note.self).insert { Note(id: $0, author: "bob") }.id > 3)
     for number in 0...2 { await fleet.stop(number) }
   }
 
@@ -200,7 +200,7 @@ import VirtualClock
   {
     let fleet: Fleet = try Fleet()
     try await fleet.runAlone(0, .appendOnly(.everySecond)) { node in
-      try await node.leader.set("a", 1)
+      try await node.keyspace.set("a", 1)
       for number in 1...2 {
         let empty: Node = try await fleet.start(number)
         try await fleet.clock.wait(for: "the reason") {
@@ -211,20 +211,20 @@ import VirtualClock
     }
     try await fleet.start(0, portOffset: isMoved ? 3 : 0)
     try await fleet.settle()
-    #expect(try await fleet.all[1].leader.get("a", as: Int.self) == 1)
+    #expect(try await fleet.all[1].keyspace.get("a", as: Int.self) == 1)
     for number in 0...2 { await fleet.stop(number) }
   }
 
   @Test func `one instance grows to three, and all are replaced by starting and stopping them`() async throws {
     let fleet: Fleet = try Fleet()
-    #expect(try await fleet.start(0, size: 1).leader.incr("n") == 1)
+    #expect(try await fleet.start(0, size: 1).keyspace.incr("n") == 1)
     for number in 1...2 { try await fleet.start(number) }
     try await fleet.settle()
     for number in 0...2 {
       let node: Node = try await fleet.start(number + 3)
       try await fleet.settle()
       await fleet.stop(number)
-      #expect(try await node.leader.incr("n") == number + 2)
+      #expect(try await node.keyspace.incr("n") == number + 2)
     }
     try await fleet.settle()
     #expect(Set(try fleet.all[0].members.map(\.endpoint?.port)) == Set(fleet.all.map(\.port)))
@@ -248,15 +248,15 @@ import VirtualClock
     let members: [Node.Member] = try fleet.all[0].members
     let standby: Node.Member = try #require(members.first { !$0.isVoter })
     let node: Node = try #require(fleet.all.first { $0.port == standby.endpoint?.port })
-    await #expect(throws: TernError.self) { try await node.leader.handOver(to: standby.id) }
-    try await node.leader.addMember(standby.id)
+    await #expect(throws: TernError.self) { try await node.handOver(to: standby.id) }
+    try await node.addMember(standby.id)
     try await fleet.clock.wait(for: "its seat") { try node.members.contains { $0.id == standby.id && $0.isVoter } }
     try await fleet.settle()
-    try await node.leader.handOver(to: standby.id)
+    try await node.handOver(to: standby.id)
     try await fleet.settle()
     #expect(try node.topology.role == .primary)
     let voter: Node.Member = try #require(try node.members.first { $0.isVoter && !$0.isLeader })
-    try await node.leader.removeMember(voter.id)
+    try await node.removeMember(voter.id)
     try await fleet.settle()
     #expect(try node.members.first { $0.id == voter.id }?.isVoter == false)
 

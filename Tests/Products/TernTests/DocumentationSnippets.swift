@@ -87,7 +87,7 @@ enum CustomCommandSnippets {
       print("there is no leader, and the visit was not counted")
     }
     do throws(any Error) {
-      print(try node.get("visits", as: Int.self) ?? 0)
+      print(try node.standalone().get("visits", as: Int.self) ?? 0)
     } catch let error as TernError where error.code == .notConvertible {
       print("not a number")
     }
@@ -144,9 +144,10 @@ enum DocumentationSnippets {
   }
 
   static func values(_ node: Node) throws {
-    try node.set("user:7", "Ada")
-    let name = try node.get("user:7", as: String.self) ?? "nobody"
-    let visits = try node.increment("visits")
+    let db = try node.standalone()
+    try db.set("user:7", "Ada")
+    let name = try db.get("user:7", as: String.self) ?? "nobody"
+    let visits = try db.increment("visits")
     print(name, visits)
   }
 
@@ -184,7 +185,7 @@ enum DocumentationSnippets {
   }
 
   static func transfer(_ node: Node, _ amount: Int) throws {
-    try node.write { db in
+    try node.standalone().write { db in
       let left = try db.increment("balance:ada", by: -amount)
       guard left >= 0 else { throw NotEnough() }
       try db.increment("balance:bob", by: amount)
@@ -192,7 +193,7 @@ enum DocumentationSnippets {
   }
 
   static func order(_ node: Node, _ shop: Shop) async throws -> Double {
-    let price = try await node.optimistic(watching: ["stock:7"]) { snapshot in
+    let price = try await node.keyspace.optimistic(watching: ["stock:7"]) { snapshot in
       try await shop.price(inStock: snapshot.get("stock:7", as: Int.self) ?? 0)
     } write: { db, price in
       try db.increment("stock:7", by: -1)
@@ -205,7 +206,8 @@ enum DocumentationSnippets {
   static func reserve(_ node: Node, _ item: Int, _ id: Int, price: (Int, _ inStock: Int) async throws -> Double)
     async throws -> Double
   {
-    let order = try await node.optimistic(watching: ["stock:\(item)"]) { snapshot in
+    let store = node.keyspace
+    let order = try await store.optimistic(watching: ["stock:\(item)"]) { snapshot in
       try await price(item, snapshot.get("stock:\(item)", as: Int.self) ?? 0)
     } write: { db, price in
       try db.increment("stock:\(item)", by: -1)
@@ -218,7 +220,7 @@ enum DocumentationSnippets {
   static func walk(_ store: TernKeyspace) async throws -> Int {
     let snapshot = try await store.snapshot()
     for item in snapshot.items(matching: "user:*") {
-      print(item.key, item.kind, try item.content as Any)
+      print(item.key, item.type, try item.content as Any)
     }
     let total = try snapshot.zcard("scores")
     return total
@@ -301,8 +303,14 @@ enum DocumentationSnippets {
 
   // MARK: scripts
 
+  static func countVisit(_ node: Node) throws {
+    let db = try node.standalone()
+    try db.increment("visits")
+  }
+
   static func evaluate(_ node: Node) throws -> Int {
-    let stock = try node.eval(
+    let db = try node.standalone()
+    let stock = try db.eval(
       "return redis.call('DECRBY', KEYS[1], ARGV[1])", keys: ["stock:7"], args: [2], as: Int.self)
     return stock
   }
@@ -314,8 +322,8 @@ enum DocumentationSnippets {
     return [stock, count]
   }
 
-  static func add(_ node: Node) throws -> Int {
-    let total = try node.read { db in
+  static func add(_ store: TernKeyspace) async throws -> Int {
+    let total = try await store.read { db in
       try db.eval("return redis.call('GET', KEYS[1]) + redis.call('GET', KEYS[2])", keys: ["a", "b"], as: Int.self)
     }
     return total
@@ -341,7 +349,7 @@ enum DocumentationSnippets {
   }
 
   static func callFunction(_ node: Node) throws -> Int {
-    let count = try node.call(function: "visit", keys: ["user:7"], args: ["home"], as: Int.self)
+    let count = try node.standalone().call(function: "visit", keys: ["user:7"], args: ["home"], as: Int.self)
     return count
   }
 
@@ -351,11 +359,11 @@ enum DocumentationSnippets {
       if count == 1 then redis.call('EXPIRE', KEYS[1], 60) end
       return count <= tonumber(ARGV[1])
       """
-    return try node.eval(script, keys: ["rate:\(user)"], args: [limit], as: Bool.self)
+    return try node.standalone().eval(script, keys: ["rate:\(user)"], args: [limit], as: Bool.self)
   }
 
   static func isAllowed(_ node: Node, _ user: String, limit: Int) throws -> Bool {
-    try node.write { db in
+    try node.standalone().write { db in
       let count = try db.increment("rate:\(user)")
       if count == 1 { db.expire("rate:\(user)", in: .seconds(60)) }
       return count <= limit

@@ -27,7 +27,7 @@ import Testing
     try Programs.require("rclone")
     let directory = try TemporaryDirectory()
     let earlier = try started(.init(directory: directory.path))
-    try earlier.set("key", "value")
+    try earlier.standalone().set("key", "value")
     earlier.stop()
     try directory.write([1], to: "temp-rclone.dump.rdb.1f")
     let first = try node(remote(Self.key), in: directory)
@@ -42,7 +42,7 @@ import Testing
     configuration.restore = .init(from: .rclone(remote(Self.key)))
     let restored = try started(configuration)
     defer { restored.stop() }
-    #expect(try restored.get("key", as: String.self) == "value")
+    #expect(try restored.standalone().get("key", as: String.self) == "value")
   }
 
   @Test(arguments: [true, false]) func `a replica notices a wrong key before it leads`(encryptsNames: Bool) async throws
@@ -59,7 +59,7 @@ import Testing
     let replica = try started(try Node.Configuration(environment: variables))
     defer { replica.stop() }
     try await waitUntil("a finding") { try replica.health.lines.joined().contains("could not continue the backup") }
-    let info = try replica.command("INFO", "persistence").as(String.self) ?? ""
+    let info = try replica.localData.command("INFO", "persistence").as(String.self) ?? ""
     #expect(
       info.contains("tern_backup_status:err") && info.contains(encryptsNames ? "cannot decrypt" : "check the key"))
   }

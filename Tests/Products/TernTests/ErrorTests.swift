@@ -23,25 +23,26 @@ import Testing
   @Test func `an error from a command contains the server's code word`() async throws {
     let node = try started()
     defer { node.stop() }
-    try node.xgroupCreate("jobs", group: "workers", idSelector: .newId, mkstream: true)
-    let again = await failure { try node.xgroupCreate("jobs", group: "workers", idSelector: .newId) }
+    let data = try node.standalone()
+    try data.xgroupCreate("jobs", group: "workers", idSelector: .newId, mkstream: true)
+    let again = await failure { try data.xgroupCreate("jobs", group: "workers", idSelector: .newId) }
     #expect(again?.code == .other && again?.serverCode == "BUSYGROUP" && again?.isOutcomeUnknown == false)
-    let group = await failure { _ = try node.command("XREADGROUP", "GROUP", "none", "me", "STREAMS", "jobs", ">") }
+    let group = await failure { _ = try data.command("XREADGROUP", "GROUP", "none", "me", "STREAMS", "jobs", ">") }
     #expect(group?.code == .other && group?.serverCode == "NOGROUP")
-    try node.set("text", "no number")
-    let dump = try #require(try node.dump("text"))
-    #expect(await failure { _ = try node.command("RESTORE", "text", "0", dump) }?.serverCode == "BUSYKEY")
-    let type = await failure { try node.rpush("text", elements: ["a"]) }
+    try data.set("text", "no number")
+    let dump = try #require(try data.dump("text"))
+    #expect(await failure { _ = try data.command("RESTORE", "text", "0", dump) }?.serverCode == "BUSYKEY")
+    let type = await failure { try data.rpush("text", elements: ["a"]) }
     #expect(type?.code == .wrongType && type?.serverCode == "WRONGTYPE")
-    let number = await failure { try node.increment("text") }
+    let number = await failure { try data.increment("text") }
     #expect(number?.code == .notAnInteger && number?.serverCode == "ERR")
     let closure = await failure {
-      try node.write { db in try db.xgroupCreate("jobs", group: "workers", idSelector: .newId) }
+      try data.write { db in try db.xgroupCreate("jobs", group: "workers", idSelector: .newId) }
     }
     #expect(closure?.serverCode == "BUSYGROUP")
     // Tern's own.
-    #expect(await failure { _ = try node.get("text", as: Int.self) }.map { $0.serverCode == nil } == true)
-    #expect(await failure { try Node().set("a", 1) }.map { $0.serverCode == nil } == true)
+    #expect(await failure { _ = try data.get("text", as: Int.self) }.map { $0.serverCode == nil } == true)
+    #expect(await failure { try Node().standalone().set("a", 1) }.map { $0.serverCode == nil } == true)
   }
 
   @Test func `a word is one that a server would use`() {
@@ -56,9 +57,9 @@ import Testing
 
   @Test func `an error from the leader has the same code word on every node`() async throws {
     try await withPair { primary, replica in
-      try primary.xgroupCreate("jobs", group: "workers", idSelector: .newId, mkstream: true)
+      try primary.standalone().xgroupCreate("jobs", group: "workers", idSelector: .newId, mkstream: true)
       for node in [primary, replica] {
-        let error = await failure { try await node.leader.xgroupCreate("jobs", group: "workers", idSelector: .newId) }
+        let error = await failure { try await node.keyspace.xgroupCreate("jobs", group: "workers", idSelector: .newId) }
         #expect(error?.code == .other && error?.serverCode == "BUSYGROUP" && error?.isOutcomeUnknown == false)
       }
     }
@@ -66,50 +67,50 @@ import Testing
 
   // MARK: outcomes of writes
 
-  @available(*, deprecated)
   @Test func `an undecodable reply arrives after the write, and the error reports that`() async throws {
     try await withPair { primary, replica in
       let refused = TernError(.notConvertible, "no use for it")
       let counting = KeyspaceCommand<Int>.incr("n").map { (_: Int) throws(TernError) -> String in throw refused }
       let reading = KeyspaceCommand<Bytes?>.get("n").map { (_: Bytes?) throws(TernError) -> String in throw refused }
       for (round, node) in [replica, primary].enumerated() {
-        let error = await failure { _ = try await node.leader.run(counting) }
+        let error = await failure { _ = try await node.keyspace.run(counting) }
         #expect(error?.code == .notConvertible && error?.message == refused.message && error?.isOutcomeUnknown == true)
-        #expect(await failure { _ = try await node.leader.runWithToken(counting) }?.isOutcomeUnknown == true)
-        #expect(await failure { _ = try await node.leader.run(reading) } == refused)
-        let (count, text) = try await node.leader.transaction(counting, reading)
+        #expect(
+          await failure { _ = try await withToken { try await node.keyspace.run(counting) } }?.isOutcomeUnknown == true)
+        #expect(await failure { _ = try await node.keyspace.run(reading) } == refused)
+        let (count, text) = try await node.keyspace.pipelineResults(counting, reading)
         #expect(throws: TernError.self) { try count.get() }
         if case .failure(let error) = count { #expect(error.isOutcomeUnknown) }
         #expect(text == .failure(refused))
-        let all = try await node.leader.transaction([counting, counting])
+        let all = try await node.keyspace.pipelineResults([counting, counting])
         #expect(all.count == 2)
         for result in all {
           if case .failure(let error) = result { #expect(error.isOutcomeUnknown) } else { Issue.record("\(result)") }
         }
         // All were run.
-        #expect(try primary.get("n") == (round + 1) * 5)
+        #expect(try primary.standalone().get("n") == (round + 1) * 5)
       }
       // An error reply of the leader means that nothing changed.
-      try primary.set("text", "no number")
-      let answered = await failure { _ = try await replica.leader.incr("text") }
+      try primary.standalone().set("text", "no number")
+      let answered = await failure { _ = try await replica.keyspace.incr("text") }
       #expect(answered?.code == .notAnInteger && answered?.isOutcomeUnknown == false)
     }
   }
 
   @Test func `a leader that disappears silently delays no call once another leads`() async throws {
     try await withPair { primary, replica in
-      #expect(try await replica.leader.incr("n") == 1)
-      try await waitUntil("the replica does not follow") { try replica.get("n") == 1 }
+      #expect(try await replica.keyspace.incr("n") == 1)
+      try await waitUntil("the replica does not follow") { try replica.localData.get("n") == 1 }
       // Like a node that has lost power: it accepts data, and never answers.
       let client = try TestClient(port: try #require(primary.port))
       let sentinel = try TestClient(port: try #require(replica.port))
       #expect(try client.command("CLIENT", "PAUSE", "100000", "ALL").text == "OK")
       let began = ContinuousClock.now
-      async let written = replica.leader(within: .seconds(90)).incr("n")
+      async let written = replica.keyspace.with(timeLimit: .seconds(90)).incr("n")
       try await waitUntil("the write was not sent") {
         primary.host.withCore { core in core.engine.sessions.values.contains { $0.gates.contains(.blocked) } }
       }
-      async let read = replica.leader(within: .seconds(90)).get("n", as: Int.self)
+      async let read = replica.keyspace.with(timeLimit: .seconds(90)).get("n", as: Int.self)
       #expect(try sentinel.command("REPLICAOF", "NO", "ONE").text == "OK")
       let (sum, value) = try await (written, read)
       #expect(sum == 2 && [1, 2].contains(value))
@@ -123,7 +124,7 @@ import Testing
     for (command, isUnknown) in [
       (KeyspaceCommand<Int>.incr("n").request, true), (KeyspaceCommand<Bytes?>.get("n").request, false),
     ] {
-      var batch = ForwardedBatch([command], node)
+      var batch = ForwardedBatch([command], node.commandTable)
       batch.isTransaction = true
       for answer in [[], queued + [.null], queued + [.array([])], queued + [.array([.integer(1), .integer(2)])]]
         as [[RESPValue]]

@@ -2,6 +2,7 @@
 // swift-format-ignore-file: AmbiguousTrailingClosureOverload
 
 import Tern
+import Testing
 
 func started(_ configuration: Node.Configuration = .init()) throws -> Node {
   let node: Node = try Node(configuration: configuration)
@@ -13,6 +14,18 @@ func withNode(_ configuration: Node.Configuration = .init(), _ body: (Node) thro
   let node: Node = try started(configuration)
   defer { node.stop() }
   try body(node)
+}
+
+func withStandalone(_ configuration: Node.Configuration = .init(), _ body: (StandaloneKeyspace) throws -> Void) throws {
+  try withNode(configuration) { node in try body(try node.standalone()) }
+}
+
+/// The result of `body`, which must write, and the token of its writes.
+func withToken<Value>(
+  _ body: nonisolated(nonsending) () async throws -> Value
+) async throws -> (value: Value, token: ConsistencyToken) {
+  let (value, token) = try await ConsistencyToken.ofWrites(body)
+  return (value, try #require(token))
 }
 
 /// The error that `body` throws.

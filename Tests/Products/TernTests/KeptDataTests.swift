@@ -15,16 +15,16 @@ import Testing
   @Test func `a node with a directory keeps its data, and one that wants no persistence does not`() throws {
     let folder = TemporaryFolder()
     let first = try reopened(folder.path)
-    try first.set("a", 1)
+    try first.standalone().set("a", 1)
     first.stop()
     let second = try reopened(folder.path)
-    #expect(try second.get("a") == 1)
+    #expect(try second.standalone().get("a") == 1)
     second.stop()
     let other = TemporaryFolder()
     for _ in 0..<2 {
       let node = try started(.init(directory: other.path, persistence: .none))
-      #expect(try !node.exists("a"))
-      try node.set("a", 1)
+      #expect(try !node.standalone().exists("a"))
+      try node.standalone().set("a", 1)
       node.stop()
     }
   }
@@ -45,16 +45,16 @@ import Testing
   @Test func `a directory with only a snapshot file is loaded, and its data go into the log`() throws {
     let folder = TemporaryFolder()
     let old = try started(.init(directory: folder.path, persistence: .snapshots))
-    try old.set("a", 1)
+    try old.standalone().set("a", 1)
     old.stop()
     let node = try reopened(folder.path)
-    #expect(try node.get("a") == 1)
-    try node.set("b", 2)
+    #expect(try node.standalone().get("a") == 1)
+    try node.standalone().set("b", 2)
     node.stop()
     try FileManager.default.removeItem(atPath: folder.path + "/dump.rdb")
     let last = try reopened(folder.path)
-    #expect(try last.get("a") == 1)
-    #expect(try last.get("b") == 2)
+    #expect(try last.standalone().get("a") == 1)
+    #expect(try last.standalone().get("b") == 2)
     last.stop()
   }
 
@@ -62,17 +62,18 @@ import Testing
     let folder = TemporaryFolder()
     let node = try started(.init(directory: folder.path, persistence: .appendOnly(.always)))
     defer { node.stop() }
+    let data = try node.standalone()
     for i in 1...10 {
       switch i % 3 {
-      case 0: try node.set("n", i)
-      case 1: try node.increment("n")
-      default: try node.write { db in try db.increment("n") }
+      case 0: try data.set("n", i)
+      case 1: try data.increment("n")
+      default: try data.write { db in try db.increment("n") }
       }
       // The files as `kill -9` would leave them now.
       let copy = TemporaryFolder()
       try FileManager.default.copyItem(atPath: folder.path + "/appendonlydir", toPath: copy.path + "/appendonlydir")
       let found = try reopened(copy.path)
-      #expect(try found.get("n") == i)
+      #expect(try found.standalone().get("n") == i)
       found.stop()
     }
   }
@@ -94,7 +95,7 @@ import Testing
           configuration.persistence = .appendOnly(sync)
         }
         let node = try started(configuration)
-        for _ in 0..<100 { try node.increment("n") }
+        for _ in 0..<100 { try node.standalone().increment("n") }
         return node
       }
       if wish == "released" {
@@ -104,7 +105,7 @@ import Testing
         if wish == "stopping" {
           Thread.detachNewThread { node.stop() }
           // It refuses calls as soon as it begins to stop.
-          while (try? node.get("n", as: Int.self)) != nil {}
+          while (try? node.standalone().get("n", as: Int.self)) != nil {}
         }
         withExtendedLifetime(node) { exit(0) }
       }
@@ -113,7 +114,7 @@ import Testing
     var configuration = Node.Configuration(directory: path)
     if ["snapshots", "stopping"].contains(persistence) { configuration.persistence = .snapshots }
     let node = try started(configuration)
-    #expect(try node.get("n") == 100)
+    #expect(try node.standalone().get("n") == 100)
     node.stop()
   }
 }

@@ -46,15 +46,18 @@ private func events(_ values: some Sequence<Int>) -> [MessageEvent<Int>] {
     )
     let room: MessageChannel<String> = "room:1"
     let (typed, rooms) = (
-      try await node.subscribe(to: orders), try await node.subscribe(matching: "room:*", as: String.self)
+      try await node.keyspace.subscribe(to: orders),
+      try await node.keyspace.subscribe(matching: "room:*", as: String.self)
     )
     _ = try listener.command("SUBSCRIBE", "orders")
     _ = try listener.command("SUBSCRIBE", "room:1")
-    try await node.publish(Order(id: 1), to: orders)
-    try await node.publish("hello", to: room)
+    try await node.keyspace.publish(Order(id: 1), to: orders)
+    try await node.keyspace.publish("hello", to: room)
     #expect(try [listener.receive(), listener.receive()].map { $0.elements?.last?.text } == [#"{"id":1}"#, "hello"])
     #expect(try client.command("PUBLISH", "orders", #"{"id": 2}"#) == .integer(2))
-    #expect(try node.pubsubNumsub(channels: ["orders"]) == ["orders": 2] && node.pubsubNumpat() == 1)
+    #expect(
+      try node.standalone().pubsubNumsub(channels: ["orders"]) == ["orders": 2] && node.standalone().pubsubNumpat() == 1
+    )
     // Sentinels send this in a failover.
     #expect(try client.command("CLIENT", "KILL", "TYPE", "pubsub") == .integer(1))
     #expect(try client.command("PUBLISH", "room:2", "hi") == .integer(1))
@@ -66,17 +69,17 @@ private func events(_ values: some Sequence<Int>) -> [MessageEvent<Int>] {
   @Test func `a message of a transaction that is undone is not delivered`() async throws {
     let node: Node = try started()
     defer { node.stop() }
-    node.register(Announce.self)
-    let subscription = try await node.subscribe(toAll: [orders, "others"])
+    node.keyspace.register(Announce.self)
+    let subscription = try await node.keyspace.subscribe(toAll: [orders, "others"])
     #expect(throws: NotEnough.self) {
-      try node.write { db in
+      try node.standalone().write { db in
         try db.publish(Order(id: -1), to: orders)
         throw NotEnough()
       }
     }
-    await #expect(throws: TernError.self) { try await node.leader.run(Announce(id: -2)) }
-    try node.write { db in try db.publish(Order(id: 1), to: "others") }
-    try await node.leader.run(Announce(id: 2))
+    await #expect(throws: TernError.self) { try await node.keyspace.run(Announce(id: -2)) }
+    try node.standalone().write { db in try db.publish(Order(id: 1), to: "others") }
+    try await node.keyspace.run(Announce(id: 2))
     #expect(
       await subscription.take(2) == [
         .message(Order(id: 1), channel: "others"), .message(Order(id: 2), channel: "orders"),
@@ -88,17 +91,17 @@ private func events(_ values: some Sequence<Int>) -> [MessageEvent<Int>] {
   {
     let node: Node = try started()
     defer { node.stop() }
-    let few = try await node.subscribe(to: numbers, buffer: MessageBuffer(messages: 3))
+    let few = try await node.keyspace.subscribe(to: numbers, buffer: MessageBuffer(messages: 3))
     // Each message has three digits, and the channel's name seven letters.
-    let small = try await node.subscribe(to: numbers, buffer: MessageBuffer(bytes: 25))
-    let tiny = try await node.subscribe(to: numbers, buffer: MessageBuffer(bytes: 1))
-    let roomy = try await node.subscribe(to: numbers)
-    for number in 0..<500 { try await node.publish(number, to: numbers) }
+    let small = try await node.keyspace.subscribe(to: numbers, buffer: MessageBuffer(bytes: 25))
+    let tiny = try await node.keyspace.subscribe(to: numbers, buffer: MessageBuffer(bytes: 1))
+    let roomy = try await node.keyspace.subscribe(to: numbers)
+    for number in 0..<500 { try await node.keyspace.publish(number, to: numbers) }
     #expect(await roomy.take(500) == events(0..<500))
     #expect(await few.take(4) == [.missed(count: 497)] + events(497..<500))
     #expect(await small.take(3) == [.missed(count: 498)] + events(498..<500))
     #expect(await tiny.take(2) == [.missed(count: 499)] + events([499]))
-    try await node.publish(500, to: numbers)
+    try await node.keyspace.publish(500, to: numbers)
     #expect(await few.take(1) == events([500]))
   }
 
@@ -107,40 +110,45 @@ private func events(_ values: some Sequence<Int>) -> [MessageEvent<Int>] {
     let node: Node = try started()
     defer { node.stop() }
     let (subscription, texts) = (
-      try await node.subscribe(to: orders), try await node.subscribe(matching: "orders", as: String.self)
+      try await node.keyspace.subscribe(to: orders),
+      try await node.keyspace.subscribe(matching: "orders", as: String.self)
     )
-    try node.publish(channel: "orders", message: [0xff] as [UInt8])
-    try await node.publish(Order(id: 1), to: orders)
+    try node.standalone().publish(channel: "orders", message: [0xff] as [UInt8])
+    try await node.keyspace.publish(Order(id: 1), to: orders)
     guard case .unreadable(let error)? = await subscription.take(1).first, case .unreadable? = await texts.take(1).first
     else {
       throw TestFailure("the message was decoded")
     }
     #expect(error.code == .notConvertible && error.message.contains("channel 'orders'"))
     #expect(await subscription.take(1) == [.message(Order(id: 1), channel: "orders")])
-    let unsent: TernError? = await failure { try await node.publish(Double.nan, to: "scores") }
+    let unsent: TernError? = await failure { try await node.keyspace.publish(Double.nan, to: "scores") }
     #expect(unsent?.code == .notEncodable && unsent?.message.contains("'scores'") == true)
     #expect(
-      await code { _ = try await node.subscribe(to: orders, buffer: MessageBuffer(messages: 0)) } == .configuration)
-    #expect(await code { _ = try await node.subscribe(to: MessageChannel<Int>("__tern:beat")) } == .configuration)
-    #expect(await code { _ = try await node.subscribe(toAll: [MessageChannel<Int>]()) } == .configuration)
+      await code { _ = try await node.keyspace.subscribe(to: orders, buffer: MessageBuffer(messages: 0)) }
+        == .configuration)
+    #expect(
+      await code { _ = try await node.keyspace.subscribe(to: MessageChannel<Int>("__tern:beat")) } == .configuration)
+    #expect(await code { _ = try await node.keyspace.subscribe(toAll: [MessageChannel<Int>]()) } == .configuration)
   }
 
   @Test func `cancellation, release and the node's stop end a subscription`() async throws {
     let node: Node = try started()
     defer { node.stop() }
-    let (first, second) = (try await node.subscribe(to: numbers), try await node.subscribe(to: numbers))
-    _ = try await node.subscribe(to: numbers)
+    let (first, second) = (
+      try await node.keyspace.subscribe(to: numbers), try await node.keyspace.subscribe(to: numbers)
+    )
+    _ = try await node.keyspace.subscribe(to: numbers)
     let tasks = [first, second].map { subscription in Task { await subscription.take(1) } }
     tasks[0].cancel()
     second.cancel()
     for task in tasks { #expect(await task.value == []) }
-    try await waitUntil("subscribers are left") { try node.pubsubChannels() == [] }
-    let last = try await node.subscribe(to: numbers)
+    try await waitUntil("subscribers are left") { try node.standalone().pubsubChannels() == [] }
+    let last = try await node.keyspace.subscribe(to: numbers)
     let reading = Task { await last.take(9) }
-    try await node.publish(1, to: numbers)
+    try await node.keyspace.publish(1, to: numbers)
     node.stop()
     #expect(await reading.value == events([1]))
-    #expect(await code { _ = try await node.subscribe(to: numbers) } == .notRunning)
+    #expect(await code { _ = try await node.keyspace.subscribe(to: numbers) } == .notRunning)
   }
 
   @Test func `the change feed decodes values, and goes on after one that it cannot`() async throws {
@@ -148,11 +156,15 @@ private func events(_ values: some Sequence<Int>) -> [MessageEvent<Int>] {
     configuration.coder = .plain
     let node: Node = try started(configuration)
     defer { node.stop() }
-    var (feed, bare) = (try node.changes(values: true).makeAsyncIterator(), try node.changes().makeAsyncIterator())
-    try node.set(Key<Order>("k"), Order(id: 1))
-    try node.set("k", "Ada")
-    try node.rpush("l", elements: ["a"])
-    try node.delete("k")
+    let db = try node.standalone()
+    var (feed, bare) = (
+      try await node.keyspace.changes(values: true).makeAsyncIterator(),
+      try await node.keyspace.changes().makeAsyncIterator()
+    )
+    try db.set(Key<Order>("k"), Order(id: 1))
+    try db.set("k", "Ada")
+    try db.rpush("l", elements: ["a"])
+    try db.delete("k")
     var changes: [Change] = []
     for _ in 0..<4 { changes.append(try #require(try await feed.next())) }
     #expect(try changes[0].oldValue(as: Order.self) == nil && changes[0].newValue(as: Order.self) == Order(id: 1))
@@ -173,19 +185,19 @@ private func events(_ values: some Sequence<Int>) -> [MessageEvent<Int>] {
     defer { for node in [first, second] { node.stop() } }
     let replica: Node = try replica(of: first)
     defer { replica.stop() }
-    let subscription = try await replica.subscribe(to: numbers)
-    try await replica.publish(1, to: numbers)
+    let subscription = try await replica.keyspace.subscribe(to: numbers)
+    try await replica.keyspace.publish(1, to: numbers)
     #expect(await subscription.take(1) == events([1]))
     #expect(try TestClient(port: try #require(first.port)).command("CLIENT", "KILL", "TYPE", "replica") == .integer(1))
-    try await first.publish(2, to: numbers)
+    try await first.keyspace.publish(2, to: numbers)
     #expect(await subscription.take(1) == events([2]))
     let client: TestClient = try TestClient(port: try #require(replica.port))
     try client.expectOK("REPLICAOF", "127.0.0.1", "\(try #require(second.port))")
     #expect(await subscription.take(1) == [.missed(count: nil)])
-    try await replica.publish(3, to: numbers)
+    try await replica.keyspace.publish(3, to: numbers)
     #expect(await subscription.take(1) == events([3]))
     try client.expectOK("REPLICAOF", "NO", "ONE")
-    try await replica.publish(4, to: numbers)
+    try await replica.keyspace.publish(4, to: numbers)
     #expect(await subscription.take(2) == [.missed(count: nil)] + events([4]))
   }
 
@@ -194,13 +206,13 @@ private func events(_ values: some Sequence<Int>) -> [MessageEvent<Int>] {
     defer { for node in [first, second] { node.stop() } }
     let replica: Node = try replica(of: first)
     defer { replica.stop() }
-    try await replica.publish(1, to: numbers)
+    try await replica.keyspace.publish(1, to: numbers)
     try TestClient(port: try #require(first.port)).expectOK("REPLICAOF", "127.0.0.1", "\(try #require(second.port))")
-    let subscription = try await second.subscribe(to: numbers)
+    let subscription = try await second.keyspace.subscribe(to: numbers)
     // The first attempt may meet the connection that the former leader is closing.
-    if let error = await failure({ try await replica.publish(2, to: numbers) }) {
+    if let error = await failure({ try await replica.keyspace.publish(2, to: numbers) }) {
       #expect(error.code == .outcomeUnknown)
-      try await replica.publish(2, to: numbers)
+      try await replica.keyspace.publish(2, to: numbers)
     }
     #expect(await subscription.take(1) == events([2]))
   }
@@ -211,13 +223,13 @@ private func events(_ values: some Sequence<Int>) -> [MessageEvent<Int>] {
     let trio: VirtualTrio = try await VirtualTrio()
     let leader: Int = try await trio.leader()
     var subscriptions: [MessageSubscription<Int>] = []
-    for node in trio.all { subscriptions.append(try await node.subscribe(matching: "*", as: Int.self)) }
-    for number in 0..<9 { try await trio.all[number % 3].publish(number, to: numbers) }
+    for node in trio.all { subscriptions.append(try await node.keyspace.subscribe(matching: "*", as: Int.self)) }
+    for number in 0..<9 { try await trio.all[number % 3].keyspace.publish(number, to: numbers) }
     for subscription in subscriptions { #expect(await subscription.take(9) == events(0..<9)) }
     await trio.stop(leader)
     #expect(await subscriptions.remove(at: leader).take(1) == [])
     _ = try await trio.leader()
-    for number in 9..<15 { try await trio.all[number % 2].publish(number, to: numbers) }
+    for number in 9..<15 { try await trio.all[number % 2].keyspace.publish(number, to: numbers) }
     for subscription in subscriptions { #expect(await subscription.take(6) == events(9..<15)) }
     await trio.stopAll()
   }

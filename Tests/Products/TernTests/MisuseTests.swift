@@ -40,19 +40,19 @@ struct CollectingHandler: LogHandler {
     while clock.now < end {}
   }
 
-  @available(*, deprecated)
   @Test func `a closure that holds the node for long is logged once, with its length and place`() async throws {
     let collected = Collected()
     let node = try watched(.milliseconds(2), collected)
     defer { node.stop() }
-    for _ in 0..<3 { try node.read { _ in hold(4) } }
-    try node.write { _ in hold(4) }
+    let db = try node.standalone()
+    for _ in 0..<3 { try db.read { _ in hold(4) } }
+    try db.write { _ in hold(4) }
     let first: UInt = #line + 1
-    for _ in 0..<2 { try node.update("session" as Key<[Int]>) { _ in hold(4) } }
-    for _ in 0..<2 { try await node.write(durability: .async) { _ in hold(4) } }
-    for _ in 0..<2 { try await node.read(.local) { _ in hold(4) } }
+    for _ in 0..<2 { try db.write { try $0.update("session" as Key<[Int]>) { _ in hold(4) } } }
+    for _ in 0..<2 { try await node.keyspace.with(durability: .async).transaction { _ in hold(4) } }
+    for _ in 0..<2 { try await node.keyspace.with(consistency: .local).read { _ in hold(4) } }
     for _ in 0..<2 {
-      try await node.optimistic(watching: ["a"]) { _ in
+      try await node.keyspace.optimistic(watching: ["a"]) { _ in
         0
       } write: { _, _ in
         hold(4)
@@ -78,14 +78,14 @@ struct CollectingHandler: LogHandler {
     defer { node.stop() }
     let isHeld = Collected()
     let slow = Task.detached {
-      try node.write { _ in
+      try node.standalone().write { _ in
         isHeld.add("")
         hold(200)
       }
     }
     while isHeld.all.isEmpty { await Task.yield() }
     let before = #line
-    let count = try node.read { db in db.count }
+    let count = try node.standalone().read { db in db.count }
     #expect(count == 0)
     try await slow.value
     let lines = collected.all.filter { $0.contains("held the node") }
@@ -96,56 +96,68 @@ struct CollectingHandler: LogHandler {
   private typealias SynchronousCall = (name: String, call: @Sendable (Node) throws -> Void)
 
   /// Every call that a program can make, on a running node and on a stopped one.
-  @available(*, deprecated)
   private static let calls: [Call] =
     synchronousCalls.map { one -> Call in (name: one.name, call: { node in try one.call(node) }) } + asynchronousCalls
 
   private static let synchronousCalls: [SynchronousCall] = wholeCalls + singleOperations
 
   private static let wholeCalls: [SynchronousCall] = [
-    ("get", { _ = try $0.get("a", as: String.self) }), ("set", { try $0.set("a", 1) }), ("count", { _ = try $0.count }),
-    ("lifetime", { _ = try $0.lifetime(of: "a") }), ("strlen", { _ = try $0.strlen("a") }),
-    ("command", { _ = try $0.command("INFO") }),
-    ("read", { try $0.read { _ in } }), ("write", { try $0.write { db in try db.set("a", 1) } }),
-    ("write", { try $0.write { _ in } }),
-    ("update", { try $0.update("a" as Key<Int>) { $0 = 1 } }), ("content", { _ = try $0.content(of: "a") }),
-    ("snapshot", { _ = try $0.snapshot() }), ("changes", { _ = try $0.changes() }),
-    ("snapshotWithChanges", { _ = try $0.snapshotWithChanges() }), ("figures", { _ = try $0.figures }),
-    ("topology", { _ = try $0.topology }), ("token", { _ = try $0.token }),
+    ("get", { _ = try $0.standalone().get("a", as: String.self) }), ("set", { try $0.standalone().set("a", 1) }),
+    ("count", { _ = try $0.standalone().count }),
+    ("lifetime", { _ = try $0.standalone().lifetime(of: "a") }), ("strlen", { _ = try $0.standalone().strlen("a") }),
+    ("command", { _ = try $0.standalone().command("INFO") }),
+    ("read", { try $0.standalone().read { _ in } }),
+    ("write", { try $0.standalone().write { db in try db.set("a", 1) } }),
+    ("write", { try $0.standalone().write { _ in } }),
+    ("update", { try $0.standalone().update("a" as Key<Int>) { $0 = 1 } }),
+    ("content", { _ = try $0.standalone().content(of: "a") }),
+    ("figures", { _ = try $0.figures }), ("topology", { _ = try $0.topology }),
   ]
 
   private static let singleOperations: [SynchronousCall] = [
-    ("increment", { _ = try $0.increment("i") }),
-    ("append", { _ = try $0.append("s", "x") }), ("hset", { _ = try $0.hset("h", field: "f", value: 1) }),
-    ("hget", { _ = try $0.hget("h", field: "f", as: Int.self) }),
-    ("zadd", { _ = try $0.zadd("z", score: 1, member: "m") }),
-    ("zscore", { _ = try $0.zscore("z", member: "m") }), ("sadd", { _ = try $0.sadd("m", members: ["x"]) }),
-    ("contains", { _ = try $0.contains("m", member: "x") }), ("lpush", { _ = try $0.lpush("l", elements: ["x"]) }),
-    ("rpush", { _ = try $0.rpush("l", elements: ["y"]) }), ("popFirst", { _ = try $0.popFirst("l", as: String.self) }),
-    ("popLast", { _ = try $0.popLast("l", as: String.self) }), ("exists", { _ = try $0.exists("a") }),
-    ("expire", { _ = try $0.expire("s", in: .seconds(9)) }), ("persist", { _ = try $0.persist("s") }),
-    ("delete", { _ = try $0.delete("s") }), ("withBytes", { _ = try $0.withBytes(at: "i") { $0.count } }),
-    ("set a value", { try $0.set("c" as Key<[Int]>, [1]) }),
+    ("increment", { _ = try $0.standalone().increment("i") }),
+    ("append", { _ = try $0.standalone().append("s", "x") }),
+    ("hset", { _ = try $0.standalone().hset("h", field: "f", value: 1) }),
+    ("hget", { _ = try $0.standalone().hget("h", field: "f", as: Int.self) }),
+    ("zadd", { _ = try $0.standalone().zadd("z", score: 1, member: "m") }),
+    ("zscore", { _ = try $0.standalone().zscore("z", member: "m") }),
+    ("sadd", { _ = try $0.standalone().sadd("m", members: ["x"]) }),
+    ("contains", { _ = try $0.standalone().contains("m", member: "x") }),
+    ("lpush", { _ = try $0.standalone().lpush("l", elements: ["x"]) }),
+    ("rpush", { _ = try $0.standalone().rpush("l", elements: ["y"]) }),
+    ("popFirst", { _ = try $0.standalone().popFirst("l", as: String.self) }),
+    ("popLast", { _ = try $0.standalone().popLast("l", as: String.self) }),
+    ("exists", { _ = try $0.standalone().exists("a") }),
+    ("expire", { _ = try $0.standalone().expire("s", in: .seconds(9)) }),
+    ("persist", { _ = try $0.standalone().persist("s") }),
+    ("delete", { _ = try $0.standalone().delete("s") }),
+    ("withBytes", { _ = try $0.standalone().withBytes(at: "i") { $0.count } }),
+    ("set a value", { try $0.standalone().set("c" as Key<[Int]>, [1]) }),
   ]
 
-  @available(*, deprecated)
   private static let asynchronousCalls: [Call] = [
     (
       "optimistic",
       {
-        try await $0.optimistic(watching: ["a"]) { _ in
+        try await $0.keyspace.optimistic(watching: ["a"]) { _ in
         } write: { _, _ in
         }
       }
     ),
-    ("write durably", { try await $0.write(durability: .async) { _ in } }),
-    ("write with a token", { _ = try await $0.writeWithToken(durability: .async) { _ in } }),
-    ("read fresh", { try await $0.read(.leader) { _ in } }), ("read locally", { try await $0.read(.local) { _ in } }),
-    ("leader", { try await $0.leader.incr("b") }), ("transaction", { _ = try await $0.leader.transaction(.get("a")) }),
-    ("blpop", { _ = try await $0.blpop(keys: ["none"], timeout: 0.01) }),
+    ("transaction", { try await $0.keyspace.with(durability: .async).transaction { _ in } }),
+    (
+      "write with a token",
+      { node in _ = try await withToken { try await node.keyspace.transaction { try $0.set("a", 1) } } }
+    ),
+    ("read fresh", { try await $0.keyspace.read { _ in } }),
+    ("read locally", { try await $0.keyspace.with(consistency: .local).read { _ in } }),
+    ("incr", { try await $0.keyspace.incr("b") }),
+    ("pipeline", { _ = try await $0.keyspace.pipelineResults(.get("a", as: Bytes.self)) }),
+    ("blpop", { _ = try await $0.keyspace.blpop(keys: ["none"], timeout: 0.01) }),
+    ("snapshot", { _ = try await $0.keyspace.snapshot() }), ("changes", { _ = try await $0.keyspace.changes() }),
+    ("snapshotWithChanges", { _ = try await $0.keyspace.snapshotWithChanges() }),
   ]
 
-  @available(*, deprecated)
   @Test func `every call on a node that is not running throws notRunning`() async throws {
     var configuration = Node.Configuration()
     configuration.leaderTimeout = .milliseconds(20)
@@ -153,7 +165,7 @@ struct CollectingHandler: LogHandler {
     for (name, call) in Self.calls { #expect(await code { try await call(idle) } == .notRunning, "\(name)") }
     let node = try started()
     for (name, call) in Self.calls { #expect(await code { try await call(node) } == nil, "\(name)") }
-    let (snapshot, changes) = try node.snapshotWithChanges()
+    let (snapshot, changes) = try await node.keyspace.snapshotWithChanges()
     node.stop()
     node.stop()
     for (name, call) in Self.calls { #expect(await code { try await call(node) } == .notRunning, "\(name)") }
@@ -174,22 +186,23 @@ struct CollectingHandler: LogHandler {
   @Test func `every synchronous call within a closure of its node is refused, and the closure continues`() throws {
     let node = try started()
     defer { node.stop() }
+    let data = try node.standalone()
     for (i, (name, call)) in Self.synchronousCalls.enumerated() {
-      let inRead = try node.read { _ in code { try call(node) } }
+      let inRead = try data.read { _ in code { try call(node) } }
       #expect(inRead == .reentrant, "\(name)")
-      let (inWrite, sum) = try node.write { db in (code { try call(node) }, try db.increment("sum")) }
+      let (inWrite, sum) = try data.write { db in (code { try call(node) }, try db.increment("sum")) }
       #expect(inWrite == .reentrant && sum == i + 1, "\(name)")
       var inBytes: TernError.Code?
-      _ = try node.withBytes(at: "sum") { _ in inBytes = code { try call(node) } }
+      _ = try data.withBytes(at: "sum") { _ in inBytes = code { try call(node) } }
       #expect(inBytes == .reentrant, "\(name)")
     }
-    let count = try node.count
+    let count = try data.count
     #expect(count == 1)
     // Another node is another matter.
     let other = try started()
     defer { other.stop() }
     for (name, call) in Self.synchronousCalls {
-      let inRead = try node.read { _ in code { try call(other) } }
+      let inRead = try data.read { _ in code { try call(other) } }
       #expect(inRead == nil, "\(name)")
     }
   }
@@ -198,15 +211,15 @@ struct CollectingHandler: LogHandler {
     let folder = TemporaryFolder()
     let configuration = Node.Configuration(directory: folder.path, persistence: .snapshots)
     let node = try started(configuration)
-    for i in 0..<5000 { try node.set("k\(i)", i) }
+    for i in 0..<5000 { try node.standalone().set("k\(i)", i) }
     await withTaskGroup(of: Void.self) { group in
       for _ in 0..<3 { group.addTask { try? await node.run() } }
       for _ in 0..<2 { group.addTask { await self.onThread { node.stop() } } }
     }
-    #expect(code { try node.set("a", 1) } == .notRunning)
+    #expect(code { try node.standalone().set("a", 1) } == .notRunning)
     let again = try started(configuration)
     defer { again.stop() }
-    #expect(try again.count == 5000)
+    #expect(try again.standalone().count == 5000)
   }
 
   private func onThread(_ body: @escaping @Sendable () -> Void) async {
@@ -220,23 +233,23 @@ struct CollectingHandler: LogHandler {
 
   @Test func `a closure that stops its node, or cancels its service, ends first`() async throws {
     let node = try started()
-    let sum = try node.write { db in
+    let sum = try node.standalone().write { db in
       node.stop()
       return try db.increment("a")
     }
     #expect(sum == 1)
     node.stop()
-    #expect(code { try node.set("a", 1) } == .notRunning)
+    #expect(code { try node.standalone().set("a", 1) } == .notRunning)
 
     let service = try started()
     let running = Task { try await service.run() }
     for _ in 0..<100 { await Task.yield() }
-    try service.write { db in
+    try service.standalone().write { db in
       running.cancel()
       try db.set("a", 1)
     }
     try await running.value
-    #expect(code { try service.set("a", 1) } == .notRunning)
+    #expect(code { try service.standalone().set("a", 1) } == .notRunning)
   }
 
   @Test(arguments: ["`directory`", "TERN_DIRECTORY"])
@@ -262,15 +275,15 @@ struct CollectingHandler: LogHandler {
     for persistence in [Node.Configuration.Persistence.snapshots, .appendOnly(.always)] {
       let second = try Node(configuration: .init(directory: folder.path, persistence: persistence))
       #expect(code { try second.start() } == .storage)
-      #expect(code { try second.set("a", 1) } == .notRunning)
+      #expect(code { try second.standalone().set("a", 1) } == .notRunning)
       #expect(code { try second.start() } == .notStartable)
     }
-    try first.set("a", 1)
+    try first.standalone().set("a", 1)
     first.stop()
     // The directory is free again, and nothing was lost.
     let third = try started(.init(directory: folder.path, persistence: .appendOnly(.everySecond)))
     defer { third.stop() }
-    #expect(try third.get("a") == 1)
+    #expect(try third.standalone().get("a") == 1)
   }
 
   @Test func `a port or a socket that cannot be had is an address error, and the node that has it lives on`() throws {
@@ -281,7 +294,7 @@ struct CollectingHandler: LogHandler {
       port: first.port, directory: folder.path, persistence: .appendOnly(.everySecond))
     let second = try Node(configuration: configuration)
     #expect(code { try second.start() } == .addressUnavailable)
-    #expect(code { try second.set("a", 1) } == .notRunning)
+    #expect(code { try second.standalone().set("a", 1) } == .notRunning)
     second.stop()
     configuration.port = nil
     configuration.unixSocket = "/dev/null/socket"
@@ -297,31 +310,32 @@ struct CollectingHandler: LogHandler {
   @Test func `keys and values of any bytes come back everywhere`() async throws {
     let node = try started(.init(port: 0))
     defer { node.stop() }
+    let data = try node.standalone()
     let client = try TestClient(port: try #require(node.port))
     let all: [[UInt8]] = [
       [], [0], [13, 10], Array("$-1\r\n*1\r\n".utf8), [0xff, 0xfe, 0xc3], Array(0...255),
       Array(repeating: 0x2a, count: 300_000),
     ]
-    let (before, changes) = try node.snapshotWithChanges(values: true)
+    let (before, changes) = try await node.keyspace.snapshotWithChanges(values: true)
     for bytes in all {
-      try node.write { db in
+      try data.write { db in
         try db.set(bytes, bytes)
         try db.rpush("list", elements: [bytes])
         try db.sadd("set", members: [bytes])
       }
     }
-    let snapshot = try node.snapshot()
+    let snapshot = try await node.keyspace.snapshot()
     for bytes in all {
       try client.send(RESPCommand.encode([Array("GET".utf8), bytes]))
       #expect(try client.receiveOrEnd() == .bulkString(bytes))
       #expect(try snapshot.get(bytes) == bytes && before.get(bytes, as: Bytes.self) == nil)
-      let isMember = try node.contains("set", member: bytes)
+      let isMember = try data.contains("set", member: bytes)
       #expect(isMember)
       let text = String(validating: bytes, as: UTF8.self)
-      #expect(code { _ = try node.get(bytes, as: String.self) } == (text == nil ? .notConvertible : nil))
-      #expect(try await node.leader.get(bytes) == bytes)
+      #expect(code { _ = try data.get(bytes, as: String.self) } == (text == nil ? .notConvertible : nil))
+      #expect(try await node.keyspace.get(bytes) == bytes)
     }
-    #expect(try node.lrange("list", start: 0, stop: -1).map(\.array) == all)
+    #expect(try data.lrange("list", start: 0, stop: -1).map(\.array) == all)
     var keys: [[UInt8]] = []
     for try await change in changes {
       if change.command == "SET", let key = change.key {
@@ -337,7 +351,7 @@ struct CollectingHandler: LogHandler {
     let node = try started()
     defer { node.stop() }
     let task = Task {
-      try node.write { db in
+      try node.standalone().write { db in
         try db.set("a", 1)
         withUnsafeCurrentTask { $0?.cancel() }
         try db.set("b", 2)
@@ -345,23 +359,7 @@ struct CollectingHandler: LogHandler {
       return Task.isCancelled
     }
     #expect(try await task.value)
-    #expect(try node.mget(keys: ["a", "b"]) == ["1", "2"])
-  }
-
-  @available(*, deprecated)
-  @Test func `a task that is cancelled while its write waits for the disk gets the outcome`() async throws {
-    let folder = TemporaryFolder()
-    let node = try started(.init(directory: folder.path, persistence: .appendOnly(.everySecond)))
-    defer { node.stop() }
-    let task = Task {
-      let sum = try await node.write(durability: .disk) { db in
-        withUnsafeCurrentTask { $0?.cancel() }
-        return try db.increment("n", by: 2)
-      }
-      return (sum, Task.isCancelled)
-    }
-    #expect(try await task.value == (2, true))
-    #expect(try node.get("n") == 2)
+    #expect(try node.standalone().mget(keys: ["a", "b"]) == ["1", "2"])
   }
 
   @Test func `the codes distinguish refused operations from unknown outcomes`() {

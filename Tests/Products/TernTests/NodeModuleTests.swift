@@ -46,11 +46,11 @@ import Testing
     node.stop()
   }
 
-  @Test func `snapshots, payloads, users and renamed commands know the module`() throws {
+  @Test func `snapshots, payloads, users and renamed commands know the module`() async throws {
     let (node, client) = try start("rename-command tally.list names\nuser reader on nopass ~* +tally.get")
     defer { node.stop() }
     try client.expectOK("TALLY.ADD", "t", "7")
-    let snapshot: Tern.Snapshot = try node.snapshot()
+    let snapshot: Tern.Snapshot = try await node.keyspace.snapshot()
     try client.command(["RESTORE", "u", "0"].map { Array($0.utf8) } + [client.command("DUMP", "t").bytes ?? []])
     try client.expectOK("TALLY.ADD", "t", "1")
     #expect(try snapshot.read { try $0.command("TALLY.GET", "t").integer } == 7)

@@ -18,9 +18,10 @@ import Testing
   @Test func `the figures are those of INFO`() throws {
     let node = try started(.init(port: 0))
     defer { node.stop() }
-    try node.set("a", 1)
-    _ = try node.get("a", as: Int.self)
-    _ = try node.get("b", as: Int.self)
+    let db = try node.standalone()
+    try db.set("a", 1)
+    _ = try db.get("a", as: Int.self)
+    _ = try db.get("b", as: Int.self)
     let client = try TestClient(port: try #require(node.port))
     let info = try #require(try client.command("INFO", "stats").text)
     let figures = try node.figures
@@ -38,10 +39,10 @@ import Testing
   @Test func `unreadable records are counted while they exist`() async throws {
     let node = try started(.init())
     defer { node.stop() }
-    _ = node.collection(Note.self)
-    try node.set("note:1", #"{"id":1}"#)
+    _ = node.keyspace.records(Note.self)
+    try node.standalone().set("note:1", #"{"id":1}"#)
     try await waitUntil("an unreadable record") { try node.figures["tern.records.unreadable"] == 1 }
-    try node.set("note:1", #"{"id":1,"text":"a"}"#)
+    try node.standalone().set("note:1", #"{"id":1,"text":"a"}"#)
     #expect(try node.figures["tern.records.unreadable"] == 0)
   }
 
@@ -59,8 +60,8 @@ import Testing
       let metrics = Self.metrics
       let node = try started(configuration)
       defer { node.stop() }
-      for i in 0..<5 { try node.set("key \(i)", i) }
-      for i in 0..<5 { _ = try node.get("key \(i)", as: Int.self) }
+      for i in 0..<5 { try node.standalone().set("key \(i)", i) }
+      for i in 0..<5 { _ = try node.standalone().get("key \(i)", as: Int.self) }
       try await waitUntil("no gauge has five hits") {
         (try? metrics.expectGauge("tern.keys.hits", [("node", "observed")]))?.lastValue == 5
       }
@@ -99,7 +100,7 @@ import Testing
       let tracer = Self.tracer
       let primary = try started(.init(port: 0, text: "repl-diskless-sync-delay 0"))
       defer { primary.stop() }
-      try primary.set("before", 1)
+      try primary.standalone().set("before", 1)
       let port = try #require(primary.port)
       let replica = try started(.init(port: 0, replicaOf: .init(host: "127.0.0.1", port: port)))
       defer { replica.stop() }
@@ -109,7 +110,7 @@ import Testing
         }
       }
       try await waitUntil("no span of the full sync") { span("tern.full_sync") != nil }
-      #expect(try await replica.leader.increment("secret key", by: 987_654_321) == 987_654_321)
+      #expect(try await replica.keyspace.increment("secret key", by: 987_654_321) == 987_654_321)
       try await waitUntil("no span of what was forwarded") { span("tern.forward") != nil }
       let forward = try #require(span("tern.forward"))
       #expect(

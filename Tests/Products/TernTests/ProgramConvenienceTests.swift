@@ -9,13 +9,13 @@ import Testing
   @Test func `calls of the leader wait while the node loads its data`() async throws {
     let folder = TemporaryFolder()
     let first = try started(.init(directory: folder.path))
-    for i in 0..<50_000 { try first.set("key:\(i)", i) }
+    for i in 0..<50_000 { try first.standalone().set("key:\(i)", i) }
     first.stop()
     let node = try Node(configuration: .init(directory: folder.path))
     let starting = Thread { try? node.start() }
     starting.start()
-    #expect(try await node.leader(within: .seconds(120)).increment("n") == 1)
-    #expect(try node.get("key:49999") == 49_999)
+    #expect(try await node.keyspace.with(timeLimit: .seconds(120)).increment("n") == 1)
+    #expect(try node.standalone().get("key:49999") == 49_999)
     node.stop()
   }
 
@@ -31,21 +31,21 @@ import Testing
       for (name, node) in [("a", primary), ("b", replica)] {
         group.addTask {
           for _ in 0..<25 {
-            try await node.leader.update(key) { $0 = ($0 ?? [:]).merging([name: 1], uniquingKeysWith: +) }
+            try await node.keyspace.update(key) { $0 = ($0 ?? [:]).merging([name: 1], uniquingKeysWith: +) }
           }
         }
       }
       try await group.waitForAll()
     }
-    #expect(try primary.get(key) == ["a": 25, "b": 25])
-    #expect(try await replica.leader.update(key) { $0 = nil } == nil)
-    #expect(try !primary.exists("counts"))
-    #expect(try await replica.leader.update(key) { _ in } == nil)
+    #expect(try primary.standalone().get(key) == ["a": 25, "b": 25])
+    #expect(try await replica.keyspace.update(key) { $0 = nil } == nil)
+    #expect(try !primary.standalone().exists("counts"))
+    #expect(try await replica.keyspace.update(key) { _ in } == nil)
   }
 
   @Test func `errors say the same wherever they are shown`() throws {
     let node = try Node()
-    let shown = #expect(throws: TernError.self) { try node.set("a", 1) }
+    let shown = #expect(throws: TernError.self) { try node.standalone().set("a", 1) }
     let error = try #require(shown)
     #expect(error.localizedDescription == error.message && "\(error)" == error.message)
   }
@@ -70,8 +70,8 @@ import Testing
     let node = try started(configuration)
     defer { node.stop() }
     let name: Key<String> = "name"
-    try node.set(name, "Ada")
-    #expect(try node.get("name", as: String.self) == "Ada")
+    try node.standalone().set(name, "Ada")
+    #expect(try node.standalone().get("name", as: String.self) == "Ada")
   }
 
   @Test func `keys of escaped namespaces never meet`() {
@@ -91,18 +91,19 @@ import Testing
     #expect(throws: DecodingError.self) { try JSONDecoder().decode([Bytes].self, from: Data("[\"base64:?\"]".utf8)) }
     let node = try started()
     defer { node.stop() }
+    let db = try node.standalone()
     let key: Key<Bytes> = "raw"
-    try node.set(key, "x")
-    #expect(try node.get("raw", as: String.self) == "x")
-    #expect(try node.get(key) == "x")
+    try db.set(key, "x")
+    #expect(try db.get("raw", as: String.self) == "x")
+    #expect(try db.get(key) == "x")
   }
 
   @Test func `calls of the program are counted`() throws {
     let node = try started()
     defer { node.stop() }
     let before = try #require(node.figures["tern.program.calls"])
-    for i in 0..<5 { try node.set("a", i) }
-    try node.write { db in try db.set("a", 1) }
+    for i in 0..<5 { try node.standalone().set("a", i) }
+    try node.standalone().write { db in try db.set("a", 1) }
     let after = try #require(node.figures["tern.program.calls"])
     #expect(after - before >= 6)
   }

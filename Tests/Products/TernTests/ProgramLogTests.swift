@@ -58,7 +58,7 @@ import VirtualClock
     let result = await #expect(processExitsWith: .success, observing: [\.standardErrorContent]) {
       let node = try Node()
       try node.start()
-      _ = try node.command("EVAL", "redis.log(redis.LOG_WARNING, 'the disk is warm')", "0")
+      _ = try node.standalone().command("EVAL", "redis.log(redis.LOG_WARNING, 'the disk is warm')", "0")
       node.stop()
     }
     let output = String(decoding: try #require(result).standardErrorContent, as: UTF8.self)

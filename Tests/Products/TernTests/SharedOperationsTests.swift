@@ -68,7 +68,7 @@ private func use(_ db: borrowing some KeyspaceWriting & ~Copyable) throws -> [St
   {
     let node = try started()
     defer { node.stop() }
-    let alone = try use(node)
+    let alone = try use(try node.standalone())
     #expect(
       alone == [
         "ada", "true", "[Optional(\"\\\"a\\\"\"), Optional(\"a\")]", "7", "8", "8", "2", "true", "false", "2", "true",
@@ -77,21 +77,21 @@ private func use(_ db: borrowing some KeyspaceWriting & ~Copyable) throws -> [St
         "notConvertible",
         "notAnInteger", "wrongType",
       ])
-    try node.write { db in try db.flushall() }
-    let inTransaction = try node.write { db in try use(db) }
+    try node.standalone().write { db in try db.flushall() }
+    let inTransaction = try node.standalone().write { db in try use(db) }
     #expect(inTransaction == alone)
     let cluster = SimulatedCluster(seed: 34, clients: 0, durability: .quorum)
     #expect(cluster.run(for: .seconds(20), untilSettled: true))
-    #expect(try use(cluster) == alone)
-    try cluster.flushall()
-    let there = try cluster.write { db in try use(db) }
+    #expect(try use(cluster.redisClient) == alone)
+    try cluster.redisClient.flushall()
+    let there = try cluster.writeUncommitted { db in try use(db) }
     #expect(there == alone)
   }
 
-  @Test func `operations with a faster overload behave the same as those of the protocol`() throws {
+  @Test func `operations with a faster overload behave the same as those of the protocol`() async throws {
     let node = try started()
     defer { node.stop() }
-    try node.write { db in
+    try node.standalone().write { db in
       _ = try use(db)
       try db.set(visitKey, Visit(user: "bob"), expiresIn: .seconds(50))
       let visit = try db.get(visitKey)
@@ -105,39 +105,38 @@ private func use(_ db: borrowing some KeyspaceWriting & ~Copyable) throws -> [St
       let isThere = db.exists(visitKey)
       #expect(!isThere)
     }
-    try node.set(visitKey, Visit(user: "ada"))
-    let snapshot = try node.snapshot()
+    try node.standalone().set(visitKey, Visit(user: "ada"))
+    let snapshot = try await node.keyspace.snapshot()
     let (seen, text) = (try snapshot.get(visitKey), try snapshot.get(Key<String>("text")) as String?)
     #expect(seen?.user == "ada" && text == "a")
   }
 
-  /// A program that stores its keyspace as a value of any type.
+  /// A program that does not know where its data are.
   private struct Counter {
-    let store: any KeyspaceTransacting
+    let store: TernKeyspace
 
-    @available(*, deprecated)
     func count() async throws -> [Int] {
-      let inClosure = try store.write { db in try db.increment("n") }
-      let durable = try await store.write(durability: .async) { db in try db.increment("n") }
-      let declared = try await store.leader().run(.incr("n"))
-      let fresh = try await store.read(.leader) { db in try db.get("n", as: Int.self) ?? 0 }
-      let (_, token) = try await store.writeWithToken(durability: .async) { db in try db.increment("n") }
-      let own = try await store.read(.after(token)) { db in try db.get("n", as: Int.self) ?? 0 }
-      try await store.leader(database: 3).set("n", 100)
-      let third = try store.read(database: 3) { db in try db.get("n", as: Int.self) ?? 0 }
-      return [inClosure, durable, declared, fresh, own, third]
+      let hasty = store.with(durability: .async)
+      let inClosure = try await store.transaction { db in try db.increment("n") }
+      let unwaited = try await hasty.transaction { db in try db.increment("n") }
+      let declared = try await store.run(.incr("n"))
+      let fresh = try await store.read { db in try db.get("n", as: Int.self) ?? 0 }
+      let (_, token) = try await withToken { try await hasty.transaction { db in try db.increment("n") } }
+      let own = try await store.with(consistency: .after(token)).read { db in try db.get("n", as: Int.self) ?? 0 }
+      try await store.with(database: 3).set("n", 100)
+      let third = try await store.with(database: 3).read { db in try db.get("n", as: Int.self) ?? 0 }
+      return [inClosure, unwaited, declared, fresh, own, third]
     }
   }
 
-  @available(*, deprecated)
   @Test func `a program runs on whatever closures run on`() async throws {
     let node = try started()
     defer { node.stop() }
-    let here = try await Counter(store: node).count()
+    let here = try await Counter(store: node.keyspace).count()
     #expect(here == [1, 2, 3, 3, 4, 100])
     let cluster = SimulatedCluster(seed: 35, clients: 0)
     #expect(cluster.run(for: .seconds(20), untilSettled: true))
-    let there = try await Counter(store: cluster).count()
+    let there = try await Counter(store: cluster.keyspace).count()
     #expect(there == here)
   }
 }

@@ -11,12 +11,13 @@ import Testing
     let folder = TemporaryFolder()
     let node = try started(.init(port: 0, directory: folder.path, persistence: .appendOnly(.everySecond)))
     defer { node.stop() }
-    try node.set("balance:a", 100)
-    try node.rpush("list", elements: ["x", "y"])
+    let data = try node.standalone()
+    try data.set("balance:a", 100)
+    try data.rpush("list", elements: ["x", "y"])
     let client = try TestClient(port: try #require(node.port))
     let offset = try client.command("INFO", "replication").text.map(replicationOffset)
     #expect(throws: Refusal()) {
-      try node.write { db in
+      try data.write { db in
         try db.increment("balance:a", by: -500)
         try db.rpush("list", elements: ["z"])
         try db.zadd("scores", score: 1, member: "m")
@@ -25,11 +26,11 @@ import Testing
         if try db.get("balance:a", as: Int.self) == nil { throw Refusal() }
       }
     }
-    #expect(try node.get("balance:a", as: Int.self) == 100)
-    #expect(try node.lrange("list", start: 0, stop: -1) == ["x", "y"])
-    #expect(try node.count == 2)
+    #expect(try data.get("balance:a", as: Int.self) == 100)
+    #expect(try data.lrange("list", start: 0, stop: -1) == ["x", "y"])
+    #expect(try data.count == 2)
     #expect(try client.command("INFO", "replication").text.map(replicationOffset) == offset)
-    try node.write { db in
+    try data.write { db in
       try db.increment("balance:a", by: -50)
       try db.increment("balance:b", by: 50)
     }
@@ -39,10 +40,11 @@ import Testing
   @Test(arguments: [1, 2000]) func `short changes are undone, also more than the journal holds`(count: Int) throws {
     let node: Node = try started()
     defer { node.stop() }
-    try node.set("text", "old", expiresIn: .seconds(1000))
-    try node.rpush("list", elements: ["x"])
+    let data = try node.standalone()
+    try data.set("text", "old", expiresIn: .seconds(1000))
+    try data.rpush("list", elements: ["x"])
     #expect(throws: Refusal()) {
-      try node.write { db in
+      try data.write { db in
         db.persist("text")
         _ = try db.popFirst("list", as: String.self)
         for i in 0..<count { try db.hset("hash:\(i)", field: "f", value: "v") }
@@ -50,21 +52,22 @@ import Testing
         throw Refusal()
       }
     }
-    #expect(try node.get("text", as: String.self) == "old" && node.lifetime(of: "text") != .unlimited)
-    #expect(try node.lrange("list", start: 0, stop: -1) == ["x"] && node.count == 2)
+    #expect(try data.get("text", as: String.self) == "old" && data.lifetime(of: "text") != .unlimited)
+    #expect(try data.lrange("list", start: 0, stop: -1) == ["x"] && data.count == 2)
   }
 
   @Test func `bytes that a closure reads in place survive its write to their key`() throws {
     let node: Node = try started()
     defer { node.stop() }
-    try node.set("k", "old")
-    let seen: [UInt8]? = try node.write { db in
+    let data = try node.standalone()
+    try data.set("k", "old")
+    let seen: [UInt8]? = try data.write { db in
       try db.withBytes(at: "k") { bytes in
         try? db.set("k", "new")
         return Array(bytes)
       }
     }
-    #expect(try seen == Array("old".utf8) && node.get("k", as: String.self) == "new")
+    #expect(try seen == Array("old".utf8) && data.get("k", as: String.self) == "new")
   }
 
   private func replicationOffset(_ info: String) -> String? {
@@ -74,39 +77,39 @@ import Testing
   @Test func `calling the node inside of its closure is an error, and the node lives on`() throws {
     let node = try started()
     defer { node.stop() }
-    try node.read { _ in
-      #expect(code { _ = try node.get("a", as: String.self) } == .reentrant)
-      #expect(code { try node.set("a", "b") } == .reentrant)
-      #expect(code { try node.write { _ in } } == .reentrant)
-      #expect(code { _ = try node.snapshot() } == .reentrant)
-      #expect(code { _ = try node.strlen("a") } == .reentrant)
-      #expect(code { _ = try node.changes() } == .reentrant)
+    let db = try node.standalone()
+    try db.read { _ in
+      #expect(code { _ = try db.get("a", as: String.self) } == .reentrant)
+      #expect(code { try db.set("a", "b") } == .reentrant)
+      #expect(code { try db.write { _ in } } == .reentrant)
+      #expect(code { _ = try db.strlen("a") } == .reentrant)
     }
-    try node.set("a", "b")
-    #expect(try node.get("a") == "b")
+    try db.set("a", "b")
+    #expect(try db.get("a") == "b")
   }
 
-  @Test func `calls on a stopped node throw an error`() throws {
+  @Test func `calls on a stopped node throw an error`() async throws {
     let node = try Node()
-    #expect(code { try node.set("a", "b") } == .notRunning)
-    #expect(code { _ = try node.snapshot() } == .notRunning)
+    #expect(code { try node.standalone().set("a", "b") } == .notRunning)
+    #expect(await code { _ = try await node.keyspace.with(timeLimit: .milliseconds(20)).snapshot() } == .notRunning)
     try node.start()
-    try node.set("a", "b")
+    try node.standalone().set("a", "b")
     node.stop()
-    #expect(code { _ = try node.get("a", as: String.self) } == .notRunning)
-    #expect(code { try node.read { _ in } } == .notRunning)
-    #expect(code { _ = try node.strlen("a") } == .notRunning)
+    #expect(code { _ = try node.standalone().get("a", as: String.self) } == .notRunning)
+    #expect(code { try node.standalone().read { _ in } } == .notRunning)
+    #expect(code { _ = try node.standalone().strlen("a") } == .notRunning)
   }
 
   @Test func `an optimistic transaction restarts when a watched key has changed`() async throws {
     let node = try started()
     defer { node.stop() }
-    try node.set("n", 1)
+    let data = try node.standalone()
+    try data.set("n", 1)
     var attempts = 0
-    let result = try await node.optimistic(watching: ["n"]) { snapshot in
+    let result = try await node.keyspace.optimistic(watching: ["n"]) { snapshot in
       attempts += 1
       let seen = try snapshot.get("n", as: Int.self) ?? 0
-      if attempts < 3 { try node.increment("n") }
+      if attempts < 3 { try data.increment("n") }
       await Task.yield()
       return seen * 10
     } write: { db, plan in
@@ -114,30 +117,31 @@ import Testing
       return plan
     }
     #expect(result == 30 && attempts == 3)
-    #expect(try node.get("n") == 30)
+    #expect(try data.get("n") == 30)
     await #expect {
-      try await node.optimistic(watching: ["n"], attempts: 2) { _ in
-        try node.increment("n")
+      try await node.keyspace.optimistic(watching: ["n"], attempts: 2) { _ in
+        try data.increment("n")
       } write: { _, _ in
       }
     } throws: {
       ($0 as? TernError)?.code == .conflict
     }
     await #expect(throws: Refusal()) {
-      try await node.optimistic(watching: ["n"]) { _ in
+      try await node.keyspace.optimistic(watching: ["n"]) { _ in
         0
       } write: { db, _ in
         try db.set("n", "gone")
         throw Refusal()
       }
     }
-    #expect(try node.get("n") == 32)
+    #expect(try data.get("n") == 32)
   }
 
   @Test func `threads that transfer money never lose any, whether they throw or not`() async throws {
     let node = try started()
     defer { node.stop() }
-    for account in 0..<8 { try node.set("account:\(account)", 1000) }
+    let data = try node.standalone()
+    for account in 0..<8 { try data.set("account:\(account)", 1000) }
     await withTaskGroup(of: Void.self) { group in
       for worker in 0..<4 {
         group.addTask {
@@ -145,7 +149,7 @@ import Testing
           for _ in 0..<500 {
             let (from, to) = (Int.random(in: 0..<8, using: &random), Int.random(in: 0..<8, using: &random))
             let amount = Int.random(in: 1...900, using: &random)
-            try? node.write { db in
+            try? data.write { db in
               try db.increment("account:\(to)", by: amount)
               if try db.increment("account:\(from)", by: -amount) < 0 { throw Refusal() }
             }
@@ -153,7 +157,7 @@ import Testing
         }
         group.addTask {
           for _ in 0..<50 {
-            let total = try? node.read { db in
+            let total = try? data.read { db in
               var total = 0
               for account in 0..<8 { total += try db.get("account:\(account)", as: Int.self) ?? 0 }
               return total
@@ -163,19 +167,19 @@ import Testing
         }
       }
     }
-    let total = try (0..<8).reduce(0) { try $0 + (node.get("account:\($1)", as: Int.self) ?? 0) }
+    let total = try (0..<8).reduce(0) { try $0 + (data.get("account:\($1)", as: Int.self) ?? 0) }
     #expect(total == 8000)
   }
 
   @Test func `a closure stays on its database when it swaps it with another`() throws {
-    try withNode { node in
-      try node.set("a", "first")
-      try node.write { db in
+    try withStandalone { data in
+      try data.set("a", "first")
+      try data.write { db in
         _ = try db.command("SWAPDB", "0", "1")
         try db.set("b", db.exists("a") ? "first" : "second")
       }
-      #expect(try node.get("b", as: String.self) == "second")
-      #expect(try node.read(database: 1) { $0.exists("a") && !$0.exists("b") })
+      #expect(try data.get("b", as: String.self) == "second")
+      #expect(try data.read(database: 1) { $0.exists("a") && !$0.exists("b") })
     }
   }
 }

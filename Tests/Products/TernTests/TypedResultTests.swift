@@ -32,9 +32,9 @@ import Testing
     let node = try started(.init(port: 0))
     defer { node.stop() }
     let port = try #require(node.port)
-    try body(Runner(place: "in process") { request in try node.execute(request) })
+    try body(Runner(place: "in process") { request in try node.standalone().execute(request) })
     for version in ["2", "3"] {
-      try node.flushall()
+      try node.standalone().flushall()
       let client = try TestClient(port: port)
       _ = try client.command("HELLO", version)
       try body(
@@ -383,29 +383,31 @@ import Testing
   @Test func `what commands that wait return`() async throws {
     let node = try started()
     defer { node.stop() }
-    try node.rpush("l", elements: ["a", "b", "c", "d"])
-    try node.zadd(
+    let db = try node.standalone()
+    try db.rpush("l", elements: ["a", "b", "c", "d"])
+    try db.zadd(
       "z", data: [.init(score: 1, member: "a"), .init(score: 2, member: "b"), .init(score: 3, member: "c")])
-    #expect(try await node.blpop(keys: ["none", "l"], timeout: 1) == Popped<Bytes>(key: "l", value: "a"))
-    #expect(try await node.brpop(keys: ["none", "l"], timeout: 1) == Popped<Bytes>(key: "l", value: "d"))
+    #expect(try await node.keyspace.blpop(keys: ["none", "l"], timeout: 1) == Popped<Bytes>(key: "l", value: "a"))
+    #expect(try await node.keyspace.brpop(keys: ["none", "l"], timeout: 1) == Popped<Bytes>(key: "l", value: "d"))
     #expect(
-      try await node.blmpop(timeout: 1, keys: ["none", "l"], where: .left, count: 9)
+      try await node.keyspace.blmpop(timeout: 1, keys: ["none", "l"], where: .left, count: 9)
         == Popped<[Bytes]>(key: "l", value: ["b", "c"]))
     #expect(
-      try await node.bzpopmin(keys: ["none", "z"], timeout: 1)
+      try await node.keyspace.bzpopmin(keys: ["none", "z"], timeout: 1)
         == Popped<Scored>(key: "z", value: Scored(member: "a", score: 1)))
     #expect(
-      try await node.bzpopmax(keys: ["none", "z"], timeout: 1)
+      try await node.keyspace.bzpopmax(keys: ["none", "z"], timeout: 1)
         == Popped<Scored>(key: "z", value: Scored(member: "c", score: 3)))
     let last = Popped<[Scored]>(key: "z", value: [Scored(member: "b", score: 2)])
-    #expect(try await node.bzmpop(timeout: 1, keys: ["none", "z"], where: .min) == last)
-    #expect(try await node.blpop(keys: ["l"], timeout: 0.01) == nil)
-    #expect(try await node.blmpop(timeout: 0.01, keys: ["l"], where: .left) == nil)
-    #expect(try await node.bzpopmax(keys: ["z"], timeout: 0.01) == nil)
-    #expect(try await node.bzmpop(timeout: 0.01, keys: ["z"], where: .min) == nil)
-    try node.xadd("x", idSelector: .id("1-1"), data: [.init(field: "f", value: "v")])
-    #expect(try await node.xread(milliseconds: 10, streams: .init(keys: ["x"], ids: ["0"])).map(\.key) == ["x"])
-    #expect(try await node.xread(milliseconds: 10, streams: .init(keys: ["x"], ids: ["$"])).isEmpty)
+    #expect(try await node.keyspace.bzmpop(timeout: 1, keys: ["none", "z"], where: .min) == last)
+    #expect(try await node.keyspace.blpop(keys: ["l"], timeout: 0.01) == nil)
+    #expect(try await node.keyspace.blmpop(timeout: 0.01, keys: ["l"], where: .left) == nil)
+    #expect(try await node.keyspace.bzpopmax(keys: ["z"], timeout: 0.01) == nil)
+    #expect(try await node.keyspace.bzmpop(timeout: 0.01, keys: ["z"], where: .min) == nil)
+    try db.xadd("x", idSelector: .id("1-1"), data: [.init(field: "f", value: "v")])
+    #expect(
+      try await node.keyspace.xread(milliseconds: 10, streams: .init(keys: ["x"], ids: ["0"])).map(\.key) == ["x"])
+    #expect(try await node.keyspace.xread(milliseconds: 10, streams: .init(keys: ["x"], ids: ["$"])).isEmpty)
   }
 
   // MARK: other shapes

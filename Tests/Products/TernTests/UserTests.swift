@@ -11,7 +11,7 @@ struct UserTests {
     configuration.text = "user default off"
     let node = try started(configuration)
     defer { node.stop() }
-    try node.set("other", "1")
+    try node.standalone().set("other", "1")
     let client = try TestClient(port: try #require(node.port))
     #expect(try client.command("GET", "shop:1").text == "NOAUTH Authentication required.")
     #expect(try client.command("AUTH", "shop", "a secret").text == "OK")

@@ -31,61 +31,63 @@ private struct BackwardCoder: ValueCoder {
   {
     let node = try makeNode(BackwardCoder())
     defer { node.stop() }
+    let data = try node.standalone()
     let key: Key<Visit> = "visit"
     let visit = Visit(user: "ada", at: 1.5)
     let json = #"{"at":1.5,"user":"ada"}"#
     let backward: [UInt8] = json.utf8.reversed()
-    try node.set(key, visit)
-    #expect(try node.get("visit", as: [UInt8].self) == backward)
-    let here: Visit? = try node.get(key)
+    try data.set(key, visit)
+    #expect(try data.get("visit", as: [UInt8].self) == backward)
+    let here: Visit? = try data.get(key)
     #expect(here == visit)
-    try node.update(key) { $0?.user = "bob" }
-    let inWriter: Visit? = try node.write { db in
+    try data.update(key) { $0?.user = "bob" }
+    let inWriter: Visit? = try data.write { db in
       let value: Visit? = try db.get(key)
       try db.set(key, visit)
       return value
     }
     #expect(inWriter == Visit(user: "bob", at: 1.5))
-    let inReader: Visit? = try node.read { db in try db.get(key) }
+    let inReader: Visit? = try data.read { db in try db.get(key) }
     #expect(inReader == visit)
-    try await node.leader.set(key, visit)
-    let ofLeader: Visit? = try await node.leader.get(key)
+    try await node.keyspace.set(key, visit)
+    let ofLeader: Visit? = try await node.keyspace.get(key)
     #expect(ofLeader == visit)
-    #expect(try node.get("visit", as: [UInt8].self) == backward)
+    #expect(try data.get("visit", as: [UInt8].self) == backward)
     // Texts and numbers are as they are.
-    try node.set("text", "abc")
-    #expect(try node.get("text", as: String.self) == "abc")
-    try node.set("visit", json)
-    let refused = code { let _: Visit? = try node.get(key) }
+    try data.set("text", "abc")
+    #expect(try data.get("text", as: String.self) == "abc")
+    try data.set("visit", json)
+    let refused = code { let _: Visit? = try data.get(key) }
     #expect(refused == .notConvertible)
   }
 
   @Test func `a value that cannot be encoded throws an error, and nothing is written`() async throws {
     let node = try makeNode(BackwardCoder())
     defer { node.stop() }
+    let data = try node.standalone()
     let key: Key<Visit> = "visit"
     let early = Visit(user: "ada", at: -1)
-    try node.set(key, Visit(user: "ada", at: 7))
+    try data.set(key, Visit(user: "ada", at: 7))
     let codes = [
-      code { try node.set(key, early) }, code { try node.update(key) { $0 = early } },
+      code { try data.set(key, early) }, code { try data.update(key) { $0 = early } },
       code {
-        try node.write { db in
+        try data.write { db in
           try db.set("other", "written")
           try db.set(key, early)
         }
       },
-      await code { try await node.leader.set(key, early) },
+      await code { try await node.keyspace.set(key, early) },
     ]
     #expect(codes == [.notEncodable, .notEncodable, .notEncodable, .notEncodable])
-    let kept: Visit? = try node.get(key)
+    let kept: Visit? = try data.get(key)
     #expect(kept?.at == 7)
-    #expect(try !node.exists("other"))
+    #expect(try !data.exists("other"))
 
     // JSON has no infinity.
     let other = try makeNode()
     defer { other.stop() }
-    let refused = code { try other.set(key, Visit(user: "ada", at: .infinity)) }
+    let refused = code { try other.standalone().set(key, Visit(user: "ada", at: .infinity)) }
     #expect(refused == .notEncodable)
-    #expect(try !other.exists("visit"))
+    #expect(try !other.standalone().exists("visit"))
   }
 }

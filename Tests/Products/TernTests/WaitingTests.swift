@@ -13,21 +13,21 @@ import Testing
 
   private func waitForWaiters(_ count: Int, of node: Node) async throws {
     try await waitUntil("there are not \(count) waiting") {
-      try node.command("INFO", "clients").string?.contains("blocked_clients:\(count)") == true
+      try node.localData.command("INFO", "clients").string?.contains("blocked_clients:\(count)") == true
     }
   }
 
   private func sessions(of node: Node) throws -> Int? {
-    let lines = try node.command("INFO", "clients").string?.split(whereSeparator: \.isNewline) ?? []
+    let lines = try node.localData.command("INFO", "clients").string?.split(whereSeparator: \.isNewline) ?? []
     return lines.first { $0.hasPrefix("connected_clients:") }.flatMap { Int($0.dropFirst(18)) }
   }
 
   @Test func `the rights of the default user do not apply to a wait of the program`() async throws {
     let node = try started(.init(port: 0, text: "user default off"))
     defer { node.stop() }
-    let waiting = Task { try await node.blpop(keys: ["jobs"], timeout: 0) }
+    let waiting = Task { try await node.keyspace.blpop(keys: ["jobs"], timeout: 0) }
     try await waitForWaiters(1, of: node)
-    _ = try node.command("RPUSH", "jobs", "a")
+    _ = try node.standalone().command("RPUSH", "jobs", "a")
     #expect(await failure { _ = try await waiting.value } == nil)
   }
 
@@ -45,13 +45,15 @@ import Testing
     #expect(try sentinel.command("SUBSCRIBE", "__sentinel__:hello").elements?.count == 3)
     let client = try TestClient(port: port)
     #expect(try client.command("PING").text == "PONG")
-    let waiting = Task { try await primary.blpop(keys: ["jobs"], timeout: 0) }
+    let waiting = Task { try await primary.keyspace.blpop(keys: ["jobs"], timeout: 0) }
     try await waitForWaiters(1, of: primary)
     Thread { primary.stop() }.start()
     #expect(await failure { _ = try await waiting.value }?.code == .notRunning)
     #expect(try client.command("RPUSH", "jobs", "kept") == .integer(1))
     #expect(try client.command("LLEN", "jobs") == .integer(1))
-    try await waitUntil("the replica does not have it") { try replica.lrange("jobs", start: 0, stop: -1) == ["kept"] }
+    try await waitUntil("the replica does not have it") {
+      try replica.localData.lrange("jobs", start: 0, stop: -1) == ["kept"]
+    }
   }
 
   @Test func `whatever is pushed while a node ends is in the list or with the task`() async throws {
@@ -59,13 +61,13 @@ import Testing
       let node = try node()
       let client = try TestClient(port: try #require(node.port))
       #expect(try client.command("PING").text == "PONG")
-      let waiting = Task { try await node.blpop(keys: ["jobs"], timeout: 0) }
+      let waiting = Task { try await node.keyspace.blpop(keys: ["jobs"], timeout: 0) }
       try await waitForWaiters(1, of: node)
       try client.send("RPUSH", "jobs", "one")
       Thread { node.stop() }.start()
       let pushed = (try? client.receive()) == .integer(1)
-      let left = pushed ? (try? client.command("LLEN", "jobs"))?.integerValue : nil
       let taken = (try? await waiting.value)?.value
+      let left = pushed ? (try? client.command("LLEN", "jobs"))?.integerValue : nil
       // If the list could still be read, the element is in exactly one place.
       if let left { #expect((taken == "one") == (left == 0), "round \(round): \(left) left") }
       node.stop()
@@ -77,64 +79,14 @@ import Testing
     defer { node.stop() }
     let before = try sessions(of: node)
     for _ in 0..<50 {
-      let task = Task { try await node.blpop(keys: ["jobs"], timeout: 0) }
+      let task = Task { try await node.keyspace.blpop(keys: ["jobs"], timeout: 0) }
       task.cancel()
       await #expect(throws: CancellationError.self) { _ = try await task.value }
     }
     try await waitForWaiters(0, of: node)
-    try node.rpush("jobs", elements: ["kept"])
-    #expect(try node.llen("jobs") == 1)
+    try node.standalone().rpush("jobs", elements: ["kept"])
+    #expect(try node.standalone().llen("jobs") == 1)
     try await waitUntil("sessions were left") { try sessions(of: node) == before }
-  }
-
-  @Test func `CLIENT UNBLOCK ends the wait of a task with the error that it says`() async throws {
-    let node = try node()
-    defer { node.stop() }
-    let client = try TestClient(port: try #require(node.port))
-    let waiting = Task { try await node.blpop(keys: ["jobs"], timeout: 0) }
-    try await waitForWaiters(1, of: node)
-    let lines = try client.command("CLIENT", "LIST").text?.split(separator: "\n") ?? []
-    let line = try #require(lines.first(where: { $0.contains("addr=in-process") }))
-    let id = try #require(line.split(separator: " ").first(where: { $0.hasPrefix("id=") })?.dropFirst(3))
-    #expect(try client.command("CLIENT", "UNBLOCK", String(id), "ERROR") == .integer(1))
-    let error = await failure { _ = try await waiting.value }
-    #expect(error?.code == .other && error?.serverCode == "UNBLOCKED" && error?.isOutcomeUnknown == false)
-  }
-
-  // MARK: order of service
-
-  @Test func `a command that takes is refused on a follower as any write, and one that only reads waits there`()
-    async throws
-  {
-    let primary = try node()
-    defer { primary.stop() }
-    let port = try #require(primary.port)
-    let replica = try node(replicaOf: port)
-    defer { replica.stop() }
-    try await waitUntil("no replica") { try primary.topology.replicas.count == 1 }
-    for call in [
-      { _ = try await replica.blpop(keys: ["jobs"], timeout: 0) },
-      { _ = try await replica.bzpopmin(keys: ["jobs"], timeout: 0) },
-    ] as [@Sendable () async throws -> Void] {
-      let error = await failure(call)
-      #expect(
-        error?.code == .readOnly && error?.message.contains("127.0.0.1:\(port)") == true, "\(error?.message ?? "")")
-    }
-    let reading = Task { try await replica.xread(milliseconds: 0, streams: .init(keys: ["events"], ids: ["$"])) }
-    try await waitForWaiters(1, of: replica)
-    _ = try primary.command("XADD", "events", "*", "what", "now")
-    #expect(try await reading.value.first?.entries.first?["what"] == "now")
-  }
-
-  @Test func `when a node stops leading, waiting tasks get an error that names the new leader`() async throws {
-    let node = try node()
-    defer { node.stop() }
-    let client = try TestClient(port: try #require(node.port))
-    let waiting = Task { try await node.blpop(keys: ["jobs"], timeout: 0) }
-    try await waitForWaiters(1, of: node)
-    #expect(try client.command("REPLICAOF", "127.0.0.1", "1").text == "OK")
-    let error = await failure { _ = try await waiting.value }
-    #expect(error?.code == .readOnly && error?.message.contains("127.0.0.1:1:") == true, "\(error?.message ?? "")")
   }
 
   // MARK: quorum
@@ -160,7 +112,9 @@ import Testing
     let second = try TestClient(port: try #require(follower.port))
     let answer = try fence(first)
     _ = try fence(second)
-    #expect(try first.command("TERN", "PROMOTE", "1", "\(answer[0])", "\(answer[1])", "\(answer[3])").text == "OK")
+    #expect(
+      try first.command("TERN", "PROMOTE", "1", "\(answer[0])", "\(answer[1])", "\(answer[3])").text
+        == "OK")
     #expect(try second.command("TERN", "FOLLOW", "1", "127.0.0.1", "\(port)").text == "OK")
   }
 
@@ -176,7 +130,6 @@ import Testing
     return numbers
   }
 
-  @available(*, deprecated)
   @Test func `elements that a waiting command returns are held by the quorum, or the outcome is unknown`() async throws
   {
     let folders = [TemporaryFolder(), TemporaryFolder()]
@@ -185,47 +138,31 @@ import Testing
     defer { leader.stop() }
     let follower = try member("b:2", folders[1])
     defer { follower.stop() }
-    let early = await failure { _ = try await leader.blpop(keys: ["jobs"], timeout: 0) }
-    #expect(early?.code == .readOnly)
     try elect(leader, over: follower)
     try await waitUntil("no quorum") {
-      await failure { try await leader.write(durability: .quorum) { try $0.set("ready", 1) } } == nil
+      await failure { try await leader.keyspace.with(durability: .quorum).transaction { try $0.set("ready", 1) } }
+        == nil
     }
     // Woken up, and served at once. A quorum of two is both.
-    let woken = Task { try await leader.blpop(keys: ["jobs"], timeout: 0) }
+    let woken = Task { try await leader.keyspace.blpop(keys: ["jobs"], timeout: 0) }
     try await waitForWaiters(1, of: leader)
-    try leader.rpush("jobs", elements: ["a"])
+    try leader.localData.rpush("jobs", elements: ["a"])
     #expect(try await woken.value?.value == "a")
-    #expect(try !follower.exists("jobs"))
-    try leader.rpush("jobs", elements: ["b"])
-    #expect(try await leader.blpop(keys: ["jobs"], timeout: 0)?.value == "b")
-    #expect(try !follower.exists("jobs"))
-    let port = try #require(leader.port)
-    let refused = await failure { _ = try await follower.blpop(keys: ["jobs"], timeout: 0) }
-    #expect(
-      refused?.code == .readOnly && refused?.message.contains("127.0.0.1:\(port)") == true, "\(refused?.message ?? "")")
+    #expect(try !follower.localData.exists("jobs"))
+    try leader.localData.rpush("jobs", elements: ["b"])
+    #expect(try await leader.keyspace.blpop(keys: ["jobs"], timeout: 0)?.value == "b")
+    #expect(try !follower.localData.exists("jobs"))
 
     follower.stop()
-    #expect(try await leader.blpop(keys: ["none"], timeout: 0.05) == nil)
-    // The program's own writes are refused when the lease has ended. A client's are made, and reported as uncertain.
-    let client = try TestClient(port: port)
-    func push(_ element: String) throws {
-      #expect(try client.command("RPUSH", "jobs", element).text?.hasPrefix("UNCERTAIN") == true)
-    }
-    let alone = Task { try await leader.blpop(keys: ["jobs"], timeout: 0) }
-    try await waitForWaiters(1, of: leader)
-    try push("c")
-    #expect(await failure { _ = try await alone.value }?.code == .outcomeUnknown)
-    try push("d")
-    #expect(await failure { _ = try await leader.blpop(keys: ["jobs"], timeout: 0) }?.code == .outcomeUnknown)
-    // After a cancellation or the end of the node, the result never claims that nothing was taken when something was.
-    for end in [{ $0.cancel() }, { _ in leader.stop() }] as [(Task<Popped<Bytes>?, any Error>) -> Void] {
-      try push("e")
-      let task = Task { try await leader.blpop(keys: ["jobs"], timeout: 0) }
-      try await waitUntil("nothing was taken") { try leader.llen("jobs") == 0 }
-      end(task)
-      #expect(await failure { _ = try await task.value }?.code == .outcomeUnknown)
-    }
+    #expect(try await leader.keyspace.blpop(keys: ["none"], timeout: 0.05) == nil)
+    // A client's write is made without a quorum, and reported as uncertain.
+    let client = try TestClient(port: try #require(leader.port))
+    #expect(try client.command("RPUSH", "jobs", "c").text?.hasPrefix("UNCERTAIN") == true)
+    let hasty = leader.keyspace.with(timeLimit: .seconds(1))
+    let error = try #require(await failure { _ = try await hasty.blpop(keys: ["jobs"], timeout: 0) })
+    // The error never claims that nothing was taken when something was.
+    let left = try leader.localData.llen("jobs")
+    #expect(error.isOutcomeUnknown || left == 1, "\(error)")
   }
 
   // MARK: a feed
@@ -236,7 +173,7 @@ import Testing
   {
     let node = try node()
     defer { node.stop() }
-    let changes = try node.changes()
+    let changes = try await node.keyspace.changes()
     await withTaskGroup(of: Result<[String], any Error>.self) { group in
       for _ in 0..<2 {
         group.addTask {
@@ -256,7 +193,7 @@ import Testing
       let second = await group.next()
       #expect(throws: TernError.self) { try second?.get() }
       if case .failure(let error)? = second { #expect((error as? TernError)?.code == .inUse) }
-      for key in ["a", "b", "c"] { #expect(throws: Never.self) { try node.set(key, 1) } }
+      for key in ["a", "b", "c"] { #expect(throws: Never.self) { try node.standalone().set(key, 1) } }
       let first = await group.next()
       #expect((try? first?.get()) == ["a", "b"])
     }

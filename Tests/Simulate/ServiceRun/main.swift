@@ -12,7 +12,7 @@ var failures = 0
 if arguments == ["--plants"] {
   for trial in ServiceTrial.allCases {
     for plant in trial.plants {
-      let found = trial.find(plant, within: 100)
+      let found = await trial.find(plant, within: 100)
       print(
         """
         \(trial.rawValue), \(plant): \
@@ -28,7 +28,7 @@ if arguments == ["--plants"] {
   for trial in trials {
     var count = 0
     for seed in first...last {
-      let violations = trial.run(seed)
+      let violations = await trial.run(seed)
       if violations.isEmpty { continue }
       count += 1
       print("\(trial.rawValue), seed \(seed): \(violations.joined(separator: "\n  "))")

@@ -19,7 +19,7 @@ package struct CacheTrial {
     let end: Duration
   }
 
-  package static func run(_ seed: UInt64, _ plant: Plant? = nil) throws -> [String] {
+  package static func run(_ seed: UInt64, _ plant: Plant? = nil) async throws -> [String] {
     // A clock that jumps ends values and tags early, which costs a computation, but both at once.
     var trial = try Trial(seed)
     var (source, valid, turn) = (0, 0, 0)
@@ -48,8 +48,10 @@ package struct CacheTrial {
         }
       } else if trial.dice.chance(15) {
         source += 1
-        if trial.send(InvalidateTag(cache: "c", tag: "t", lifetime: 20_000), from: i).value != nil { valid = source }
-      } else if let answer = trial.send(ReadCache(cache: "c", key: "k", tags: ["t"]), from: i).value {
+        if await trial.send(InvalidateTag(cache: "c", tag: "t", lifetime: 20_000), from: i).value != nil {
+          valid = source
+        }
+      } else if let answer = await trial.send(ReadCache(cache: "c", key: "k", tags: ["t"]), from: i).value {
         if let value = answer.entry?.value.as(Int.self) {
           seen += 1
           trial.expect(value >= valid, "the cache has \(value), which was invalidated for \(valid)")

@@ -13,7 +13,7 @@ package struct ClientTrial {
     case forgetsUse
   }
 
-  package static func run(_ seed: UInt64, _ plant: Plant? = nil) throws -> [String] {
+  package static func run(_ seed: UInt64, _ plant: Plant? = nil) async throws -> [String] {
     var faults = SimulatedCluster.Faults.mixed
     // Limits and lifetimes are measured by the leader's clock.
     faults.clockJumpPeriod = nil
@@ -29,7 +29,7 @@ package struct ClientTrial {
       let i = trial.dice.below(3)
       let sent = trial.cluster.elapsed
       let command = TakeRate(limiter: "api", client: "ada", rule: rule)
-      let decision = trial.send(command, from: i).value
+      let decision = await trial.send(command, from: i).value
       if decision?.isAllowed == true {
         let answered = trial.cluster.elapsed
         allowed.append((sent, answered))
@@ -51,7 +51,9 @@ package struct ClientTrial {
               found != nil || answered >= began + lifetime, "a session ended \(answered - began) after its last use")
             used = found == nil ? nil : sent
           }
-        } else if trial.send(WriteSession(key: key, value: "ada", lifetime: 8000, isNew: true), from: i).value != nil {
+        } else if await trial.send(WriteSession(key: key, value: "ada", lifetime: 8000, isNew: true), from: i).value
+          != nil
+        {
           used = sent
         }
       }

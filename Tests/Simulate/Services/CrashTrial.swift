@@ -44,9 +44,9 @@ package struct CrashTrial {
   private var innocentsLeft: Int = 0
   private var now: Duration { trial.cluster.elapsed }
 
-  package static func run(_ seed: UInt64, _ plant: Plant? = nil) throws -> [String] {
+  package static func run(_ seed: UInt64, _ plant: Plant? = nil) async throws -> [String] {
     var trial: CrashTrial = try CrashTrial(seed, plant)
-    return try trial.run()
+    return try await trial.run()
   }
 
   private init(_ seed: UInt64, _ plant: Plant?) throws {
@@ -59,18 +59,18 @@ package struct CrashTrial {
     }
   }
 
-  private mutating func run() throws -> [String] {
+  private mutating func run() async throws -> [String] {
     let first: Int = trial.dice.below(3)
     for queue in Self.queues {
-      for _ in 0...trial.dice.below(3) { try add("innocent", to: queue) }
-      try add(Self.poison, to: queue)
+      for _ in 0...trial.dice.below(3) { try await add("innocent", to: queue) }
+      try await add(Self.poison, to: queue)
     }
-    for i in workers.indices where workers[i].instance == first { try work(i) }
-    try play(until: now + .seconds(3))
-    try add(Self.poison, to: Self.queues[0])
+    for i in workers.indices where workers[i].instance == first { try await work(i) }
+    try await play(until: now + .seconds(3))
+    try await add(Self.poison, to: Self.queues[0])
     let end: Duration = now + .seconds(300)
     while trial.violations.isEmpty, now < end, innocentsLeft > 0 || deadLetters().count < 3 {
-      try play(until: now + .seconds(5))
+      try await play(until: now + .seconds(5))
     }
     guard trial.violations.isEmpty else { return trial.violations }
     let dead: [String] = deadLetters().map { "\($0.job) \($0.attempts)" }
@@ -80,29 +80,29 @@ package struct CrashTrial {
     return trial.violations
   }
 
-  private mutating func add(_ job: Bytes, to queue: Bytes) throws {
+  private mutating func add(_ job: Bytes, to queue: Bytes) async throws {
     if job != Self.poison { innocentsLeft += 1 }
-    _ = try trial.cluster.leader(within: .seconds(10)).run(AddJob(queue: queue, job: job))
+    _ = try await trial.cluster.keyspace.with(timeLimit: .seconds(10)).run(AddJob(queue: queue, job: job))
   }
 
   private func deadLetters() -> [ListDeadJobs.Entry] {
     Self.queues.flatMap { queue in trial.attempt { try ListDeadJobs(queue: queue, count: 10).run($0) }.value ?? [] }
   }
 
-  private mutating func play(until end: Duration) throws {
+  private mutating func play(until end: Duration) async throws {
     while trial.violations.isEmpty, now < end {
       if let (instance, restart) = outage, now >= restart {
         try trial.cluster.restart(trial.cluster.instances[instance].name)
         outage = nil
       }
-      for i in workers.indices where workers[i].instance != outage?.instance { try work(i) }
+      for i in workers.indices where workers[i].instance != outage?.instance { try await work(i) }
       let suspects: Int = workers.flatMap(\.tasks).count { $0.job.isSuspect == true }
       trial.expect(suspects <= 1, "\(suspects) suspects run at once")
       trial.wait(atMost: 600)
     }
   }
 
-  private mutating func work(_ i: Int) throws {
+  private mutating func work(_ i: Int) async throws {
     let start: Duration = now
     let ended: [JobDelivery] = workers[i].tasks.filter { $0.end <= start }.map(\.job)
     if let job: JobDelivery = ended.first(where: { $0.payload == Self.poison }) {
@@ -115,17 +115,21 @@ package struct CrashTrial {
 
     let keys = JobKeys(workers[i].queue)
     let instance: SimulatedInstance = trial.cluster.instances[workers[i].instance]
-    guard let sight = try? instance.read({ try QueueStatus(keys, withWorkers: plant != .ignoresSilentWorkers, in: $0) })
+    guard
+      let sight = try? instance.readLocally({
+        try QueueStatus(keys, withWorkers: plant != .ignoresSilentWorkers, in: $0)
+      })
     else { return }
+    let own: Expendability = instance.keyspace.instance?.expendability ?? .needed
     // The first crashes are over by then, so that this mistake shows with a suspect.
     let expendability: Expendability =
-      plant == .risksMajority && !deadLetters().isEmpty ? .expendable : instance.expendability
+      plant == .risksMajority && !deadLetters().isEmpty ? .expendable : own
     workers[i].machine.observe(sight, expendability)
-    tendTurn(i, expendability)
+    await tendTurn(i, expendability)
 
     let sent: Duration = now
     guard let request: SyncJobs = workers[i].machine.request(at: sent, mayHaveJobs: sight.hasJobs) else { return }
-    let (answer, isUnknown) = trial.send(request, from: workers[i].instance)
+    let (answer, isUnknown) = await trial.send(request, from: workers[i].instance)
     guard let answer, request.takesSuspect != true || trial.dice.chance(70) else {
       return workers[i].machine.failed(isOutcomeUnknown: isUnknown || answer != nil)
     }
@@ -136,20 +140,20 @@ package struct CrashTrial {
   }
 
   /// No suspect runs long enough to need a renewal of the lock.
-  private mutating func tendTurn(_ i: Int, _ expendability: Expendability) {
+  private mutating func tendTurn(_ i: Int, _ expendability: Expendability) async {
     var worker: Worker = workers[i]
     defer { workers[i] = worker }
     let lock: Bytes = plant == .locksEachQueue ? worker.queue : SuspectPermit.lock
     if !worker.machine.permit.isIdle, !worker.machine.permit.needsLock(at: now) {
-      _ = trial.send(FreeLock(lock: lock, owner: worker.machine.worker), from: worker.instance)
+      _ = await trial.send(FreeLock(lock: lock, owner: worker.machine.worker), from: worker.instance)
       worker.machine.permit.lockEnded(at: now)
     }
     guard worker.machine.seeksPermit(at: now) else { return }
     var request = TakeLock(lock: lock, owner: worker.machine.worker, lease: Int(Self.lease / .milliseconds(1)))
-    var state: LockState? = trial.send(request, from: worker.instance).value
+    var state: LockState? = await trial.send(request, from: worker.instance).value
     if let mark: LeaseMark = state?.mark, worker.lockWatch.isAbandoned(lock, mark, lease: Self.lease, at: now) {
       request.abandoned = mark
-      state = trial.send(request, from: worker.instance).value
+      state = await trial.send(request, from: worker.instance).value
     }
     if state?.isYours == true {
       worker.machine.permit.lockTaken(expendability, at: now)

@@ -36,9 +36,9 @@ package struct JobTrial {
   private var names = 0
   private var retries = JobRetries(attempts: 8, first: .milliseconds(100), longest: .seconds(1))
 
-  package static func run(_ seed: UInt64, _ plant: Plant? = nil) throws -> [String] {
+  package static func run(_ seed: UInt64, _ plant: Plant? = nil) async throws -> [String] {
     var trial = try JobTrial(seed, plant)
-    return try trial.run()
+    return try await trial.run()
   }
 
   private init(_ seed: UInt64, _ plant: Plant?) throws {
@@ -60,32 +60,32 @@ package struct JobTrial {
     return WorkerMachine(settings, worker: Bytes("worker \(names)"))
   }
 
-  private mutating func run() throws -> [String] {
+  private mutating func run() async throws -> [String] {
     order(Self.poison)
     while trial.continues {
       if trial.dice.chance(20) { order(orders) }
       let i = trial.dice.below(instances.count)
       // As by kill -9.
       if trial.dice.chance(1) { die(i) }
-      work(i)
+      await work(i)
       check()
       trial.wait(atMost: 100)
       check()
     }
     trial.heal()
-    finish()
+    await finish()
     // No instance dies from now on, so a job whose delivery was lost is not returned by others.
     for _ in 0..<40 { order(orders) }
-    finish()
+    await finish()
     if trial.violations.isEmpty { try conclude() }
     return trial.violations
   }
 
   /// Works until the queue is empty.
-  private mutating func finish() {
+  private mutating func finish() async {
     for _ in 0..<3_000 {
       if !trial.violations.isEmpty || isDone() { return }
-      for i in instances.indices { work(i) }
+      for i in instances.indices { await work(i) }
       check()
       trial.cluster.advance(by: .milliseconds(30))
     }
@@ -109,7 +109,7 @@ package struct JobTrial {
     instances[i].tasks = [:]
   }
 
-  private mutating func work(_ i: Int) {
+  private mutating func work(_ i: Int) async {
     let now = instances[i].clock.time(trial.cluster)
     if instances[i].machine.isLost(at: now) { return die(i) }
     for (id, task) in instances[i].tasks.sorted(by: { $0.key < $1.key }) where now >= task.end {
@@ -124,7 +124,7 @@ package struct JobTrial {
       let request = instances[i].machine.request(at: sent, mayHaveJobs: true)
     else { return }
     for other in request.abandoned { noteJobs(of: other.name) }
-    var (answer, isUnknown) = trial.send(request, from: i)
+    var (answer, isUnknown) = await trial.send(request, from: i)
     // The connection to the leader broke before the answer arrived.
     if trial.dice.chance(10) { (answer, isUnknown) = (nil, true) }
     let answered = instances[i].clock.time(trial.cluster)
@@ -146,7 +146,7 @@ package struct JobTrial {
   private mutating func noteJobs(of worker: Bytes) {
     let key: Bytes = JobKeys(Self.queue).running(worker)
     for instance in trial.cluster.instances {
-      for (id, attempt) in (try? instance.read { try $0.hgetall(key) }) ?? [:] {
+      for (id, attempt) in (try? instance.readLocally { try $0.hgetall(key) }) ?? [:] {
         deaths[id.as(Int.self) ?? 0, default: []].insert(attempt)
       }
     }
@@ -197,7 +197,7 @@ package struct JobTrial {
 
   private mutating func conclude() throws {
     let queue = Self.queue
-    let (orders, handled, dead) = try trial.cluster.write { db in
+    let (orders, handled, dead) = try trial.cluster.writeUncommitted { db in
       (
         Set(try db.smembers("orders").compactMap { $0.as(Int.self) }),
         Dictionary(

@@ -41,9 +41,9 @@ package struct LockTrial {
   private var instances: [Instance] = []
   private var turn = 0
 
-  package static func run(_ seed: UInt64, _ plant: Plant? = nil) throws -> [String] {
+  package static func run(_ seed: UInt64, _ plant: Plant? = nil) async throws -> [String] {
     var trial = try LockTrial(seed, plant)
-    return try trial.run()
+    return try await trial.run()
   }
 
   private init(_ seed: UInt64, _ plant: Plant?) throws {
@@ -55,19 +55,21 @@ package struct LockTrial {
     }
   }
 
-  private mutating func run() throws -> [String] {
+  private mutating func run() async throws -> [String] {
     while trial.continues {
-      act(trial.dice.below(instances.count))
+      await act(trial.dice.below(instances.count))
       check()
       trial.wait(atMost: 150)
       check()
     }
     trial.heal()
-    let log = try trial.cluster.read { db in try db.lrange("log", start: 0, stop: -1) }.compactMap { $0.as(Int.self) }
+    let log = try trial.cluster.readAndWait { db in try db.lrange("log", start: 0, stop: -1) }.compactMap {
+      $0.as(Int.self)
+    }
     trial.expect(log == log.sorted(), "a former holder wrote after its successor: \(log)")
     // The last holder is silent from now on, so the lock becomes free.
     for _ in 0..<400 where !isHeld(0) {
-      act(0)
+      await act(0)
       trial.cluster.advance(by: .milliseconds(20))
     }
     trial.expect(isHeld(0), "the lock cannot be taken again")
@@ -86,18 +88,18 @@ package struct LockTrial {
     trial.expect(holders.count < 2, "the instances \(holders) hold the lock")
   }
 
-  private mutating func act(_ i: Int) {
+  private mutating func act(_ i: Int) async {
     let cluster = trial.cluster
     if !isHeld(i) { instances[i].fence = nil }
     let sent = instances[i].clock.time(cluster)
-    guard let fence = instances[i].fence else { return take(i) }
+    guard let fence = instances[i].fence else { return await take(i) }
     switch trial.dice.below(10) {
     case 0:
       // Another instance may get the lock before this call returns.
       instances[i].fence = nil
-      _ = trial.send(FreeLock(lock: "lock", owner: instances[i].owner), from: i)
+      _ = await trial.send(FreeLock(lock: "lock", owner: instances[i].owner), from: i)
     case 1...5:
-      let isKept = trial.send(KeepLock(lock: "lock", owner: instances[i].owner), from: i).value
+      let isKept = await trial.send(KeepLock(lock: "lock", owner: instances[i].owner), from: i).value
       if isKept == true { instances[i].confirmed = sent }
       if isKept == false, plant != .writesWithoutFence { instances[i].fence = nil }
     default:
@@ -108,15 +110,15 @@ package struct LockTrial {
     }
   }
 
-  private mutating func take(_ i: Int) {
-    if instances[i].grant == nil { ask(i) }
+  private mutating func take(_ i: Int) async {
+    if instances[i].grant == nil { await ask(i) }
     guard let grant = instances[i].grant, trial.cluster.elapsed >= grant.arrival else { return }
     instances[i].grant = nil
     instances[i].fence = grant.fence
     instances[i].confirmed = plant == .countsFromAnswer ? instances[i].clock.time(trial.cluster) : grant.sent
   }
 
-  private mutating func ask(_ i: Int) {
+  private mutating func ask(_ i: Int) async {
     // After a lost answer, an instance usually asks again under the same name.
     if instances[i].owner.isEmpty || trial.dice.chance(20) {
       turn += 1
@@ -126,7 +128,7 @@ package struct LockTrial {
     let command = TakeLock(
       lock: "lock", owner: instances[i].owner, lease: Int(Self.lease / .milliseconds(1)),
       abandoned: instances[i].abandoned)
-    guard let state = trial.send(command, from: i).value else { return }
+    guard let state = await trial.send(command, from: i).value else { return }
     let now = instances[i].clock.time(trial.cluster)
     if state.isYours {
       // Some answers arrive after the lease, when another instance may have the lock.

@@ -13,7 +13,7 @@ package struct ScheduleTrial {
     case enqueuesApart
   }
 
-  package static func run(_ seed: UInt64, _ plant: Plant? = nil) throws -> [String] {
+  package static func run(_ seed: UInt64, _ plant: Plant? = nil) async throws -> [String] {
     // A clock that was set back has no new slots for a while.
     var trial = try Trial(seed, recovery: .seconds(60))
     let schedule = Schedule.every(.milliseconds(500))
@@ -26,6 +26,7 @@ package struct ScheduleTrial {
         let request = clocks[i].request
         let sent = trial.cluster.elapsed
         let answer =
+          await
           (plant == nil ? trial.send(request, from: i) : trial.attempt { db in try Self.perform(request, plant, db) })
           .value
         if plant == .enqueuesApart, answer?.last == request.next {
@@ -37,7 +38,7 @@ package struct ScheduleTrial {
       }
       trial.wait(atMost: 60)
     }
-    let slots = try trial.cluster.write { db in try db.hvals("{tern:jobs}:data:schedule:tick") }
+    let slots = try trial.cluster.writeUncommitted { db in try db.hvals("{tern:jobs}:data:schedule:tick") }
       .compactMap { String($0).split { !$0.isNumber }.first.flatMap { Int($0) } }.sorted()
     let expected = slots.first.map { Array(stride(from: $0, through: slots.last ?? 0, by: 500)) }
     trial.expect(slots.count > 5, "only \(slots.count) slots were run")

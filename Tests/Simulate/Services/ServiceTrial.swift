@@ -1,3 +1,4 @@
+import Synchronization
 import TernQuorum
 
 /// A module of TernServices with its guarantee, on a cluster with random faults.
@@ -22,21 +23,27 @@ package enum ServiceTrial: String, CaseIterable, Sendable {
   }
 
   /// - Returns: the violations.
-  package func run(_ seed: UInt64, plant: String? = nil) -> [String] {
-    var broken: Set<String> = []
-    let violations = Invariants.observe({ broken.insert("\"\($0)\" does not hold") }, during: { play(seed, plant) })
-    return broken.sorted() + violations
+  package func run(_ seed: UInt64, plant: String? = nil) async -> [String] {
+    let broken: Mutex<Set<String>> = Mutex([])
+    // The task inherits the listener.
+    let trial: Task<[String], Never> = Invariants.observe { invariant in
+      broken.withLock { _ = $0.insert("\"\(invariant)\" does not hold") }
+    } during: {
+      Task { await play(seed, plant) }
+    }
+    let violations: [String] = await trial.value
+    return broken.withLock { $0.sorted() } + violations
   }
 
-  private func play(_ seed: UInt64, _ plant: String?) -> [String] {
+  private func play(_ seed: UInt64, _ plant: String?) async -> [String] {
     do {
       switch self {
-      case .locks: return try LockTrial.run(seed, plant.flatMap { .init(rawValue: $0) })
-      case .jobs: return try JobTrial.run(seed, plant.flatMap { .init(rawValue: $0) })
-      case .crashes: return try CrashTrial.run(seed, plant.flatMap { .init(rawValue: $0) })
-      case .schedule: return try ScheduleTrial.run(seed, plant.flatMap { .init(rawValue: $0) })
-      case .cache: return try CacheTrial.run(seed, plant.flatMap { .init(rawValue: $0) })
-      case .clients: return try ClientTrial.run(seed, plant.flatMap { .init(rawValue: $0) })
+      case .locks: return try await LockTrial.run(seed, plant.flatMap { .init(rawValue: $0) })
+      case .jobs: return try await JobTrial.run(seed, plant.flatMap { .init(rawValue: $0) })
+      case .crashes: return try await CrashTrial.run(seed, plant.flatMap { .init(rawValue: $0) })
+      case .schedule: return try await ScheduleTrial.run(seed, plant.flatMap { .init(rawValue: $0) })
+      case .cache: return try await CacheTrial.run(seed, plant.flatMap { .init(rawValue: $0) })
+      case .clients: return try await ClientTrial.run(seed, plant.flatMap { .init(rawValue: $0) })
       }
     } catch {
       return ["\(error)"]
@@ -44,9 +51,9 @@ package enum ServiceTrial: String, CaseIterable, Sendable {
   }
 
   /// The first seed that finds a mistake, with the violations.
-  package func find(_ plant: String, within seeds: Int) -> (seed: UInt64, violations: [String])? {
+  package func find(_ plant: String, within seeds: Int) async -> (seed: UInt64, violations: [String])? {
     for seed in 1...UInt64(seeds) {
-      let found = run(seed, plant: plant)
+      let found = await run(seed, plant: plant)
       if !found.isEmpty { return (seed, found) }
     }
     return nil

@@ -31,7 +31,7 @@ struct Trial {
     self.recovery = recovery
     cluster = SimulatedCluster(seed: seed, instances: 3)
     // Registers the commands.
-    _ = Services(cluster)
+    _ = Services(cluster.keyspace)
     dice = Dice(seed)
     guard cluster.run(for: .seconds(30), untilSettled: true) else {
       throw TernError(.other, "the cluster did not start")
@@ -74,21 +74,22 @@ struct Trial {
     if !isRight, violations.count < 5 { violations.append("\(cluster.elapsed): \(text())") }
   }
 
-  /// Sends a command from an instance to its leader, as the services do. See `outcome`.
-  func send<Command: CustomCommand>(_ command: Command, from instance: Int) -> (value: Command.Output?, isUnknown: Bool)
-  {
-    outcome { try cluster.instances[instance].leader().run(command) }
+  /// Sends a command from an instance to its leader, as the services do. If it fails, returns nil, and
+  /// whether it may have been applied.
+  func send<Command: CustomCommand>(
+    _ command: Command, from instance: Int
+  ) async -> (value: Command.Output?, isUnknown: Bool) {
+    do { return (try await cluster.instances[instance].keyspace.run(command), false) } catch {
+      return (nil, Self.mayBeApplied(after: error))
+    }
   }
 
-  /// Runs a closure on the leader. See `outcome`.
+  /// Runs a closure on the leader. If it fails, returns nil, and whether it may have been applied.
   func attempt<Value: Sendable>(_ body: (borrowing Writer) throws -> Value) -> (value: Value?, isUnknown: Bool) {
-    outcome { try cluster.writeAndWait(body) }
+    do { return (try cluster.writeAndWait(body), false) } catch { return (nil, Self.mayBeApplied(after: error)) }
   }
 
-  /// Returns the value of a write. If it failed, returns nil, and whether it may have been applied.
-  private func outcome<Value>(of write: () throws -> Value) -> (value: Value?, isUnknown: Bool) {
-    do { return (try write(), false) } catch { return (nil, (error as? TernError)?.isOutcomeUnknown ?? false) }
-  }
+  private static func mayBeApplied(after error: any Error) -> Bool { (error as? TernError)?.isOutcomeUnknown ?? false }
 }
 
 /// A steady clock that is a little fast or slow.

@@ -18,7 +18,7 @@ struct TypeExtent {
   /// The top-level types by name. Those of `Lua` get a prefix, as it has a `Node`, too. Generated files do not count.
   static func measure(_ sources: [SourceText]) -> [String: TypeExtent] {
     var extents: [String: TypeExtent] = [:]
-    for source in sources where !source.path.hasPrefix("Sources/Tern/Commands/Typed/") {
+    for source in sources where !isGenerated(source) {
       var name: String?
       for line in source.lines {
         let words: [Substring] = line.code.first?.isWhitespace == false ? line.code.split(separator: " ") : []
@@ -32,6 +32,11 @@ struct TypeExtent {
       }
     }
     return extents
+  }
+
+  /// The typed commands of Tern have a folder, and those of other products a prefix.
+  private static func isGenerated(_ source: SourceText) -> Bool {
+    source.path.hasPrefix("Sources/Tern/Commands/Typed/") || source.path.contains("/Typed+")
   }
 
   /// The members of a top-level type are indented once.

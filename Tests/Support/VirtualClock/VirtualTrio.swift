@@ -53,7 +53,8 @@ package final class VirtualTrio: Sendable {
   /// Waits until all running members have caught up with a leader, and returns its number.
   package func leader() async throws -> Int {
     for node in all {
-      try await clock.wait(for: "a leader") { (try? await node.read(.leader, within: .seconds(1)) { $0.count }) != nil }
+      let store: TernKeyspace = node.keyspace.with(timeLimit: .seconds(1))
+      try await clock.wait(for: "a leader") { (try? await store.read { $0.count }) != nil }
     }
     guard let number: Int = try (0..<3).first(where: { try self[$0]?.topology.role == .primary }) else {
       throw VirtualClock.Timeout(description: "the leader did not stay")

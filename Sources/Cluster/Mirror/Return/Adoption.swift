@@ -24,7 +24,7 @@ final class Adoption: @unchecked Sendable {
   private let context: MirrorContext
   private(set) var saveFailure: String?
   private var nextSave: Int64 = .min
-  /// Records that are not under the node's name for them. Format 3 of release 0.1.0 has stored them there, until a
+  /// Records that are not under the node's name for them. Release 0.1.0 stored them there, until a
   /// client moved them.
   private var notPlain: Set<MirrorKey> = []
   /// For a record, the other buckets in which it may still exist. A target that has lost the claim of an id can have it

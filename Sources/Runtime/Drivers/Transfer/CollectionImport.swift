@@ -191,7 +191,9 @@ package struct CollectionImport {
     let extent: [String] = start.rows == 0 && row == nil ? ["WHOLE"] : []
     let rules: [String] = options.rules + renames + file.rules + extent
     guard mark["keys"] != nil else {
-      throw Malformed("the program runs Tern 0.6.0 or earlier, and this tool is of \(TernVersion.current). Upgrade it")
+      throw Malformed(
+        "the program runs Tern 0.6.0 or earlier, which this tool (\(TernVersion.current)) does not support. "
+          + "Upgrade the program")
     }
     let words: [[String]] = [command, ["AFTER"], start.words, [String(position.hash)], rules, ["ROWS"]]
     let request: [UInt8] = RESPCommand.encode(words.joined().map { Array($0.utf8) } + rows)

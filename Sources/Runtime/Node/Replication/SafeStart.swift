@@ -116,7 +116,7 @@ final class SafeStart: NodePart {
   }
 
   private func isMonitoredBySentinel(now: Int64) -> Bool {
-    if engine.pubsub.subscriberCount(Array("__sentinel__:hello".utf8)) > 0 { monitoredAt = now }
+    if engine.pubsub.subscriberCount(ClusterTies.sentinelChannel) > 0 { monitoredAt = now }
     return now - monitoredAt < Self.sentinelMilliseconds
   }
 

@@ -208,7 +208,7 @@ extension NodeCore {
   private func notifySentinels(_ text: String) -> Int {
     let message = Array(text.utf8)
     return message.withUnsafeBytes { message in
-      Array("__sentinel__:hello".utf8).withUnsafeBytes { engine.publish(message, to: $0) }
+      ClusterTies.sentinelChannel.withUnsafeBytes { engine.publish(message, to: $0) }
     }
   }
 }

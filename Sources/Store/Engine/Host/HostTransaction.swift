@@ -49,7 +49,7 @@ struct HostTransaction {
   var scriptBeganFirst = false
   /// A script had to be undone after the closure had written. There is only one savepoint, so everything is undone.
   var failure: CommandError?
-  /// The error with which the running closure must end, even if it catches it. See `Engine.runDiscardably`.
+  /// The error with which the running closure must end, even if it catches it. See `ClosureRun`.
   var discardReason: (any Error)?
 }
 

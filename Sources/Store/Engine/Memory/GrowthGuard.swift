@@ -62,7 +62,7 @@ package struct GrowthGuard {
   func checkProgress() throws(CommandError) {
     guard let error: CommandError = processMemoryError else { return }
     engine.hostTransaction.failure = error
-    throw engine.discardRun(for: error)
+    throw ClosureRun(engine).discard(for: error)
   }
 
   private var dataLimitError: CommandError? {

@@ -26,7 +26,7 @@ package struct WriteLimit: Sendable {
   static func check(_ count: Int, in database: Database) throws(CommandError) {
     if count > Engine.valueBytesMax { throw .stringTooLong }
     if let error: CommandError = database.engine.memory.writeLimit.refusal(of: count) {
-      throw database.engine.discardRun(for: error)
+      throw ClosureRun(database.engine).discard(for: error)
     }
     try GrowthGuard(database.engine).checkProgress()
   }

@@ -5,7 +5,7 @@ internal import TernIndex
 public struct RecordAggregate<Value: Record, Result: Sendable>: Sendable {
   let query: RecordSearch<Value>
   let rows: RowsNeeded
-  let search: RecordCollection<Value>.Run<Result>
+  let search: TernRecords<Value>.Run<Result>
   /// The same on a Redis Cluster.
   let gather: @Sendable (ClusterSearch<Value>) async throws -> Result
 }

@@ -62,16 +62,16 @@ extension Writer {
   }
 }
 
-extension Backend {
-  /// It stands still in a simulation, so that a seed repeats the same batches.
-  var uptime: Duration { if case .node(let leader, _) = self { leader.node.clock.uptime } else { .zero } }
+extension TernKeyspace {
+  /// The time by which batches are paced. It stands still in a simulation, so that a seed repeats the same batches.
+  var batchTime: Duration { node?.uptime ?? .zero }
 
   /// A simulation takes one step instead.
   func pause(for duration: Duration) async throws {
-    if case .node(let leader, _) = self {
-      if duration > .zero { return try await leader.node.clock.sleep(for: duration) }
+    if let node {
+      if duration > .zero { return try await node.sleep(for: duration) }
     } else {
-      _ = try await host?.recordHost.wait(for: nil, round: 0)
+      _ = try await instance?.recordHost(timeLimit: nil).wait(for: nil, round: 0)
     }
     await Task.yield()
     try Task.checkCancellation()

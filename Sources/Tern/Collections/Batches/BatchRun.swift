@@ -27,7 +27,7 @@ struct BatchRun {
   /// A waiting instance takes over after this many polls without progress, which is two seconds.
   private static let idlePollsMax: Int = 20
 
-  private let backend: Backend
+  private let keyspace: TernKeyspace
   private let site: CallSite
   private let migration: MigrationKey?
   private var mark: BatchMark
@@ -39,11 +39,10 @@ struct BatchRun {
 
   var completed: Int { mark.completed }
 
-  init<Value>(_ verb: String, _ collection: RecordCollection<Value>, migration name: String?, at site: CallSite) throws
-  {
+  init<Value>(_ verb: String, _ collection: TernRecords<Value>, migration name: String?, at site: CallSite) throws {
     _ = try collection.hostIfAny
     let operation: String = "\(verb) \(Value.collectionName)"
-    backend = collection.backend
+    keyspace = collection.keyspace
     self.site = site
     migration = name.map { MigrationKey(name: $0, operation: operation) }
     mark = BatchMark(operation: operation)
@@ -56,16 +55,16 @@ struct BatchRun {
     apply: (Source.Element, borrowing Writer) throws -> Bool
   ) async throws -> Int {
     // Unlike a read, a transaction waits for a node that is still starting.
-    if let migration { try adopt(try await backend.transaction(at: site) { try migration.read(in: $0.reader) }) }
+    if let migration { try adopt(try await keyspace.transaction(at: site) { try migration.read(in: $0.reader) }) }
     do {
       while !mark.isFinished {
         try Task.checkCancellation()
         let (items, areLast): (ArraySlice<BatchItem<Source.Element>>, Bool) = try await source.items(after: &mark)
         if items.isEmpty, !areLast {
-          try await backend.pause(for: pace.pause(after: .zero, now: backend.uptime))
+          try await keyspace.pause(for: pace.pause(after: .zero, now: keyspace.batchTime))
         } else if let work: Duration = try await commit(items, areLast: areLast, apply) {
           try await progress(mark.progress)
-          if !mark.isFinished { try await backend.pause(for: pace.pause(after: work, now: backend.uptime)) }
+          if !mark.isFinished { try await keyspace.pause(for: pace.pause(after: work, now: keyspace.batchTime)) }
         } else {
           try await standBy(progress)
         }
@@ -81,7 +80,7 @@ struct BatchRun {
   private nonisolated(nonsending) mutating func commit<Element>(
     _ items: ArraySlice<BatchItem<Element>>, areLast: Bool, _ apply: (Element, borrowing Writer) throws -> Bool
   ) async throws -> Duration? {
-    let submitted: Duration = backend.uptime
+    let submitted: Duration = keyspace.batchTime
     var limit: Int = BatchPace.recordsMax
     var work: Duration = .zero
     var changes: (before: Int64, after: Int64) = (0, 0)
@@ -91,16 +90,16 @@ struct BatchRun {
       changes.before = db.changeCount
       defer { changes.after = db.changeCount + db.commitChangeCount }
       guard try migration?.read(in: db.reader) == stored else { return nil }
-      let began: Duration = backend.uptime
+      let began: Duration = keyspace.batchTime
       var next: BatchMark = mark
       var taken: Int = 0
       for item in items.prefix(limit) {
         if try apply(item.element, db) { next.completed += 1 }
         next.position = item.position
         taken += 1
-        if backend.uptime - began >= pace.slice { break }
+        if keyspace.batchTime - began >= pace.slice { break }
       }
-      work += backend.uptime - began
+      work += keyspace.batchTime - began
       // After a conflict, a smaller batch is more likely to commit, and claims fewer keys.
       limit = max(1, taken / 2)
       if areLast, taken == items.count { next = next.finished }
@@ -109,25 +108,26 @@ struct BatchRun {
     guard let result else { return nil }
     mark = result.mark
     stored = result.stored
-    pace.note(commitWait: backend.uptime - submitted - work)
-    pace.note(changes: changes, now: backend.uptime)
+    pace.note(commitWait: keyspace.batchTime - submitted - work)
+    pace.note(changes: changes, now: keyspace.batchTime)
     return work
   }
 
   private nonisolated(nonsending) func transaction<Result>(_ body: (borrowing Writer) throws -> Result) async throws
     -> Result
   {
-    try await backend.onNode(otherwise: .noBatches) { host in
-      try await host.commitClosure(host.commitOptions, at: site, body: body).value
+    try await keyspace.onInstance(otherwise: .noBatches) { instance in
+      try await instance.commitClosure(keyspace.commitOptions(on: instance), at: site, body: body)
     }
   }
 
   /// Follows another run of the migration until it finishes or stalls.
   private nonisolated(nonsending) mutating func standBy(_ progress: RecordProgress.Handler) async throws {
-    guard let migration, let host: any RecordHost = backend.host?.recordHost else { throw TernError.noBatches }
+    guard let migration, let host: any RecordHost = keyspace.instance?.recordHost(timeLimit: keyspace.options.timeLimit)
+    else { throw TernError.noBatches }
     var idlePolls: Int = 0
     while !mark.isFinished, idlePolls < Self.idlePollsMax {
-      try await backend.pause(for: Self.pollInterval)
+      try await keyspace.pause(for: Self.pollInterval)
       let latest: Bytes? = try await host.read(.leader) { try migration.read(in: $0) }
       idlePolls += 1
       guard latest != stored else { continue }

@@ -16,12 +16,12 @@ struct MatchSource<Value: Record>: BatchSource {
   /// read by id.
   private static var sortedEntriesMax: Int { 10_000 }
 
-  private let collection: RecordCollection<Value>
+  private let collection: TernRecords<Value>
   private let search: RecordSearch<Value>
   private var window: Window = Window(end: [])
   private var previous: BatchMark?
 
-  init(_ selection: RecordSelection<Value>) throws(TernError) {
+  init(_ selection: TernSelection<Value>) throws(TernError) {
     collection = selection.collection
     search = try RecordSearch(selection.query.unordered, collection.schema)
   }
@@ -42,10 +42,12 @@ struct MatchSource<Value: Record>: BatchSource {
     return (window.items, window.end == nil)
   }
 
-  private nonisolated(nonsending) func read<Result: Sendable>(_ body: RecordCollection<Value>.Run<Result>) async throws
+  private nonisolated(nonsending) func read<Result: Sendable>(_ body: TernRecords<Value>.Run<Result>) async throws
     -> Result
   {
-    try await collection.backend.onNode(otherwise: .noBatches) { _ in try await collection.run(search, .leader, body) }
+    try await collection.keyspace.onInstance(otherwise: .noBatches) { _ in
+      try await collection.run(search, .leader, body)
+    }
   }
 
   private static func allIDs(in view: IndexView, isDescending: Bool) -> [Plan.Source] {

@@ -10,15 +10,10 @@ package protocol RecordHost: Sendable {
   func declare(
     _ type: any Record.Type, commands: [any CustomCommand.Type], _ declare: @escaping @Sendable (Engine) -> Void)
 
-  /// The instance's own data.
-  func read<Value>(_ body: (borrowing Reader) throws -> Value) throws -> Value
   nonisolated(nonsending) func read<Value: Sendable>(
     _ consistency: ReadConsistency, _ body: (borrowing Reader) throws -> Value
   )
     async throws -> Value
-  func string(at key: Bytes) throws -> Bytes?
-  /// The instance's present data, if they are published.
-  var localSnapshot: RecordSnapshot? { get }
   /// See `ReadHost.settled`.
   func settled(_ consistency: ReadConsistency) -> RecordSnapshot?
 
@@ -57,17 +52,6 @@ extension RecordHost {
         guard try await wait(for: nil, round: round) else { return }
         round += 1
       }
-    }
-  }
-
-  /// A local read that needs indexes. If they are nearly complete, this thread builds the rest.
-  package func query<Value>(_ body: (borrowing Reader) throws -> Value) throws -> Value {
-    do { return try read(body) } catch let error as TernError where error.serverCode == NotLeading.indexing {}
-    for _ in 0..<Self.buildStepsMax {
-      guard try reads.withNode({ core, _ in core.engine.derived.build(steps: 1) }) else { break }
-    }
-    do { return try read(body) } catch let error as TernError where error.serverCode == NotLeading.indexing {
-      throw TernError(line: "\(error.message); a query with a ReadConsistency waits for them")
     }
   }
 
@@ -119,14 +103,13 @@ struct NodeRecordHost: RecordHost {
     node.commands.declaredRecords.withLock { _ = $0.insert(ObjectIdentifier(type)) }
   }
 
-  func read<Value>(_ body: (borrowing Reader) throws -> Value) throws -> Value { try node.read(line: 0, body) }
-
   nonisolated(nonsending) func read<Value: Sendable>(
     _ consistency: ReadConsistency, _ body: (borrowing Reader) throws -> Value
   )
     async throws -> Value
   {
-    try await node.read(consistency, within: limitMilliseconds.map { .milliseconds($0) }, line: 0, body)
+    try await node.read(
+      consistency, within: limitMilliseconds.map { .milliseconds($0) }, target: ReadTarget(database: 0), body)
   }
 
   var reads: any ReadHost { node.reads }
@@ -135,14 +118,6 @@ struct NodeRecordHost: RecordHost {
     try await node.whenUnlocked(body)
   }
 
-  func string(at key: Bytes) throws -> Bytes? {
-    // A mirror's notes would show `get` as a call of the program.
-    node.closures.obstacles.isOn ? try node.peek { try $0.get(key, as: Bytes.self) } : try node.get(key, as: Bytes.self)
-  }
-
-  var leads: Bool { (try? node.enterCoreTyped(refuses: false) { $0.leaderAddress == .here }) ?? false }
-
-  var localSnapshot: RecordSnapshot? { node.reads.settled(.local) }
   func settled(_ consistency: ReadConsistency) -> RecordSnapshot? { node.reads.settled(consistency) }
 
   func wait(for signal: WakeSignal?, round: Int) async throws -> Bool {

@@ -4,7 +4,7 @@ internal import TernNode
 internal import TernSharding
 
 /// Records within a closure or a snapshot. Queries need a collection that this node has declared
-/// (``KeyspaceTransacting/collection(_:)``), and throw ``TernError/Code/loading`` while its indexes are being built.
+/// (``TernKeyspace/records(_:)``), and throw ``TernError/Code/loading`` while its indexes are being built.
 extension Reader {
   /// The record with this id; nil if there is none. O(1).
   ///
@@ -34,7 +34,8 @@ extension Reader {
     return try schema.decode(json.array, id: key.id)
   }
 
-  /// Returns up to `size` records that match `query`, starting after `cursor`. See ``RecordSelection/page(_:after:)``.
+  /// Returns up to `size` records that match `query`, starting after `cursor`. See
+  /// ``TernSelecting/page(_:after:fileID:line:)``.
   ///
   /// - Throws: ``TernError/Code/invalidQuery``, ``TernError/Code/noIndex``, ``TernError/Code/loading``;
   ///   ``TernError/Code/notConvertible`` or ``TernError/Code/newerVersion`` if this instance cannot read a record of
@@ -173,13 +174,13 @@ extension Writer {
 
   /// Adds a record, or throws ``TernError/Code/duplicate`` if its id or its values in a unique index are taken. If the
   /// type has a unique index, this node must have declared its collection. See
-  /// ``RecordCollection/insert(_:expiresIn:)``.
+  /// ``TernRecords/insert(_:expiresIn:fileID:line:)``.
   public borrowing func insert<Value: Record>(_ record: Value, expiresIn lifetime: Duration? = nil) throws {
     if let taken: Bytes = try put(new: record, lifetime) { throw TernError.exists(taken) }
   }
 
   /// Adds a record unless its id is taken, and returns whether it was added. See
-  /// ``RecordCollection/insertIfAbsent(_:expiresIn:)``.
+  /// ``TernRecords/insertIfAbsent(_:expiresIn:fileID:line:)``.
   @discardableResult
   public borrowing func insertIfAbsent<Value: Record>(_ record: Value, expiresIn lifetime: Duration? = nil) throws
     -> Bool
@@ -198,7 +199,8 @@ extension Writer {
     return nil
   }
 
-  /// Adds the record that `make` creates for a new id, and returns it. See ``RecordCollection/insert(expiresIn:_:)``.
+  /// Adds the record that `make` creates for a new id, and returns it. See
+  /// ``TernRecords/insert(expiresIn:fileID:line:_:)``.
   @discardableResult
   public borrowing func insert<Value: Record>(
     _ type: Value.Type, expiresIn lifetime: Duration? = nil, _ make: (Value.ID) throws -> Value
@@ -215,13 +217,13 @@ extension Writer {
       id = try newID(from: schema.counterKey, span: step) { $0.adding(step) }
       step = KeyWrite.step(after: step)
     } while try Value.ID(exactly: id).map({ exists(try reader.key($0, schema).name) }) == true
-    let record: Value = try RecordCollection<Value>.made(by: make, id: id)
+    let record: Value = try TernRecords<Value>.made(by: make, id: id)
     try put(record, lifetime, schema)
     return record
   }
 
   /// Adds a record, or replaces whatever its key holds, including the lifetime. See
-  /// ``RecordCollection/upsert(_:expiresIn:)``.
+  /// ``TernRecords/upsert(_:expiresIn:fileID:line:)``.
   public borrowing func upsert<Value: Record>(_ record: Value, expiresIn lifetime: Duration? = nil) throws {
     try put(withOwnID: record, lifetime, try reader.schema())
   }
@@ -264,7 +266,7 @@ extension Writer {
   }
 
   /// Changes the record with this id and returns it, or returns nil if there is none. This method calls `change` at
-  /// most once. See ``RecordCollection/update(_:_:)``.
+  /// most once. See ``TernRecords/update(_:fileID:line:_:)``.
   @discardableResult
   public borrowing func update<Value: Record>(_ type: Value.Type, id: Value.ID, _ change: (inout Value) throws -> Void)
     throws -> Value?
@@ -289,7 +291,8 @@ extension Writer {
   ///
   /// Read the record in the same closure. Otherwise you overwrite the changes that others have made since you read it.
   ///
-  /// - Throws: ``TernError/Code/notFound`` if no record has its id; the errors of ``RecordCollection/update(_:_:)``.
+  /// - Throws: ``TernError/Code/notFound`` if no record has its id; the errors of
+  ///   ``TernRecords/update(_:fileID:line:_:)``.
   public borrowing func update<Value: Record>(_ record: Value) throws {
     guard try update(Value.self, id: record.id, { $0 = record }) == nil else { return }
     throw TernError(
@@ -297,12 +300,12 @@ extension Writer {
   }
 
   /// Removes the stored record that has the id of `record`, and returns whether there was one. See
-  /// ``RecordCollection/delete(_:)``.
+  /// ``TernRecords/delete(_:fileID:line:)``.
   @discardableResult @_disfavoredOverload
   public borrowing func delete<Value: Record>(_ record: Value) throws -> Bool { try delete(Value.self, id: record.id) }
 
   /// Removes the record with this id, or whatever else its key holds, and returns whether the key existed. See
-  /// ``RecordCollection/delete(_:)``.
+  /// ``TernRecords/delete(_:fileID:line:)``.
   @discardableResult
   public borrowing func delete<Value: Record>(_ type: Value.Type, id: Value.ID) throws -> Bool {
     let schema: RecordSchema<Value> = try reader.schema()
@@ -314,7 +317,7 @@ extension Writer {
     return true
   }
 
-  /// Removes the records that match `query`, and returns their number. See ``RecordSelection/delete(fileID:line:)``.
+  /// Removes the records that match `query`, and returns their number. See ``TernSelection/delete(fileID:line:)``.
   @discardableResult
   public borrowing func delete<Value>(_ query: RecordQuery<Value>) throws -> Int {
     let schema: RecordSchema<Value> = try reader.schema()
@@ -326,7 +329,7 @@ extension Writer {
 
   /// Changes the records that match `query`, and returns their number. If the call throws and the transaction's closure
   /// catches the error, the records that were already changed stay changed. See
-  /// ``RecordSelection/update(fileID:line:_:)``.
+  /// ``TernSelection/update(fileID:line:_:)``.
   @discardableResult
   public borrowing func update<Value>(_ query: RecordQuery<Value>, _ change: (inout Value) throws -> Void) throws -> Int
   {
@@ -336,7 +339,7 @@ extension Writer {
   }
 
   /// Lets the record with this id expire after `lifetime`, or never if `lifetime` is nil. Returns whether the record
-  /// was changed. See ``RecordCollection/expire(_:in:)``.
+  /// was changed. See ``TernRecords/expire(_:in:fileID:line:)``.
   @discardableResult
   public borrowing func expire<Value: Record>(_ type: Value.Type, id: Value.ID, in lifetime: Duration?) throws -> Bool {
     let schema: RecordSchema<Value> = try reader.schema()

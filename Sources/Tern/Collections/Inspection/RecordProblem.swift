@@ -1,7 +1,7 @@
 internal import TernEngine
 internal import TernIndex
 
-/// A finding of ``RecordCollection/problems()`` and of RECORDS PROBLEMS.
+/// A finding of ``TernRecords/problems()`` and of RECORDS PROBLEMS.
 struct RecordProblem: Sendable {
   static let countMax: Int = 1000
 

@@ -1,5 +1,5 @@
 /// A sequence that delivers the result of a query, and delivers it again whenever it has changed.
-/// ``RecordSelection/observe(limit:)`` creates one.
+/// ``TernSelecting/observe(limit:fileID:line:)`` creates one.
 ///
 /// ```swift
 /// for try await open in tickets.where(\.state == .open).observe() { render(open.records) }
@@ -34,15 +34,12 @@ public struct LiveQuery<Value: Record>: AsyncSequence, Sendable {
     public subscript(position: Int) -> Value { records[position] }
   }
 
-  /// The type of the errors that iterating throws: the errors of ``RecordSelection/page(_:after:)``, or
-  /// `CancellationError`.
+  /// The type of the errors that iterating throws: the errors of a query, or `CancellationError`.
   public typealias Failure = any Error
 
-  let selection: RecordSelection<Value>
+  let selection: TernSelection<Value>
   let limit: Int
   let site: CallSite
-  /// How fresh the first result is.
-  var firstConsistency: ReadConsistency = .local
 
   /// Creates an iterator. It begins to observe the query at the first call of `next`.
   public func makeAsyncIterator() -> AsyncIterator { AsyncIterator(query: self) }
@@ -58,7 +55,10 @@ public struct LiveQuery<Value: Record>: AsyncSequence, Sendable {
     /// Waits for the next update on behalf of a caller on `actor`, and returns it. Returns nil when the node has
     /// stopped. The query does not run on the actor.
     public mutating func next(isolation actor: isolated (any Actor)?) async throws -> Update? {
-      if self.observer == nil { try await query.selection.collection.hostIfAny?.catchUp(to: query.firstConsistency) }
+      if self.observer == nil {
+        let collection: TernRecords<Value> = query.selection.collection
+        try await collection.hostIfAny?.catchUp(to: collection.consistency)
+      }
       let observer: QueryObserver<Value> =
         try self.observer ?? QueryObserver(query.selection, limit: query.limit, at: query.site)
       self.observer = observer

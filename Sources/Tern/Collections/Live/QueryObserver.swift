@@ -21,7 +21,7 @@ final class QueryObserver<Value: Record>: @unchecked Sendable {
     let update: LiveQuery<Value>.Update?
   }
 
-  private let collection: RecordCollection<Value>
+  private let collection: TernRecords<Value>
   /// nil on a Redis Cluster.
   private let host: (any RecordHost)?
   /// While the records are on a Redis Cluster.
@@ -37,7 +37,7 @@ final class QueryObserver<Value: Record>: @unchecked Sendable {
   /// With the version of its result that was delivered last.
   private var shared: (query: SharedQuery<Value>, seenVersion: Int)?
 
-  init(_ selection: RecordSelection<Value>, limit: Int, at site: CallSite = .unknown) throws {
+  init(_ selection: TernSelection<Value>, limit: Int, at site: CallSite = .unknown) throws {
     self.site = site
     collection = selection.collection
     host = try collection.hostIfAny
@@ -128,7 +128,7 @@ final class QueryObserver<Value: Record>: @unchecked Sendable {
   }
 
   private func evaluate(after ids: ByteStrings?, in db: borrowing Reader) throws -> Evaluation {
-    db.exemptCall(of: search.schema)
+    db.exemptCall()
     return try db.run(search, needing: .all) { resolved, view in
       let run = SearchRun(resolved, in: view)
       // If a record leaves a full result, only the index knows which one follows. A subquery can change any row.

@@ -45,82 +45,15 @@ extension RecordQuery {
   }
 }
 
-extension RecordSelecting {
-  /// Skips `offset` matching records in this instance's data, and returns up to `size` records with the number of all
-  /// matches. O(log n + size) if one range of an index has the result in the query's order.
-  ///
-  /// - Throws: ``TernError/Code/invalidQuery`` if `size` or `offset` is negative; the errors of
-  ///   ``RecordSelection/page(_:after:)``.
-  public func page(_ size: Int, offset: Int, fileID: StaticString = #fileID, line: UInt = #line) throws -> OffsetPage<
-    Value
-  > {
-    try aggregate(fileID, line, as: .query) { try $0.page(size, offset: offset) }
-  }
-
-  /// Skips `offset` matching records, and returns up to `size` records with the number of all matches. The result is as
-  /// fresh as `consistency` requires. A Redis Cluster counts first, and then sends all records up to the page's end.
-  @_disfavoredOverload
-  public func page(_ size: Int, offset: Int, _ consistency: ReadConsistency) async throws -> OffsetPage<Value> {
-    try await page(size, offset: offset, consistency, fileID: #fileID)
-  }
-
-  @_documentation(visibility: internal)
-  public func page(
-    _ size: Int, offset: Int, _ consistency: ReadConsistency, fileID: StaticString = #fileID, line: UInt = #line
-  )
-    async throws -> OffsetPage<Value>
-  {
-    try await aggregate(consistency, fileID, line, as: .query) { try $0.page(size, offset: offset) }
-  }
-
-  /// Skips `offset` matching records in this instance's data, and returns up to `size` records, each with its related
-  /// records. All are read at one moment.
-  public func page<Related>(
-    _ size: Int, offset: Int, including relation: RecordRelation<Value, Related>, fileID: StaticString = #fileID,
-    line: UInt = #line
-  ) throws -> OffsetPage<(record: Value, related: Related)> {
-    let selection: RecordSelection<Value> = self.where(.all)
-    selection.collection.noteLocalRead(fileID, line)
-    return try selection.collection.query(.query, fileID, line) { db in
-      db.exemptCall(of: selection.collection.schema, isSynchronous: true)
-      return try db.page(selection.query, size: size, offset: offset, including: relation)
-    }
-  }
-
-  /// Skips `offset` matching records, and returns up to `size` records, each with its related records. The result is as
-  /// fresh as `consistency` requires. On a Redis Cluster, the related records are read after the page.
-  @_disfavoredOverload
-  public func page<Related>(
-    _ size: Int, offset: Int, including relation: RecordRelation<Value, Related>, _ consistency: ReadConsistency
-  ) async throws -> OffsetPage<(record: Value, related: Related)> {
-    try await page(size, offset: offset, including: relation, consistency, fileID: #fileID)
-  }
-
-  @_documentation(visibility: internal)
-  public func page<Related>(
-    _ size: Int, offset: Int, including relation: RecordRelation<Value, Related>, _ consistency: ReadConsistency,
-    fileID: StaticString = #fileID, line: UInt = #line
-  ) async throws -> OffsetPage<(record: Value, related: Related)> {
-    let selection: RecordSelection<Value> = self.where(.all)
-    let wanted: RecordAggregate<Value, OffsetPage<Value>> = try selection.query.page(size, offset: offset)
-    let found: (page: OffsetPage<Value>, related: [Related]) = try await selection.collection.withStore(
-      meter: selection.collection.meter(.query, fileID, line)
-    ) {
-      try await $0.page(wanted, including: relation, consistency)
-    }
-    return found.page.joined(with: found.related)
-  }
-}
-
 extension OffsetPage {
-  fileprivate func joined<Related>(with related: [Related]) -> OffsetPage<(record: Element, related: Related)> {
+  func joined<Related>(with related: [Related]) -> OffsetPage<(record: Element, related: Related)> {
     .init(records: (0..<records.count).map { (records[$0], related[$0]) }, total: total)
   }
 }
 
 extension Reader {
   /// Skips `offset` records that match `query`, and returns up to `size` records with the number of all matches. See
-  /// ``RecordSelecting/page(_:offset:fileID:line:)``.
+  /// ``TernSelecting/page(_:offset:fileID:line:)``.
   public borrowing func page<Value>(_ query: RecordQuery<Value>, size: Int, offset: Int) throws -> OffsetPage<Value> {
     try aggregate(try query.page(size, offset: offset))
   }

@@ -7,7 +7,7 @@ public enum RecordOrder: Hashable, Sendable {
 }
 
 /// A condition and an order, for the closures of `read` and `write`, snapshots and custom commands:
-/// `db.all(Ticket.where(\.owner == "ada"))`. Elsewhere, begin with ``RecordCollection/where(_:)``.
+/// `db.all(Ticket.where(\.owner == "ada"))`. Elsewhere, begin with ``TernRecords/where(_:)``.
 public struct RecordQuery<Value: Record>: Sendable {
   var condition: RecordCondition<Value>
   var order: [QueryShape.Step] = []
@@ -52,7 +52,7 @@ public struct RecordPage<Value: Record>: RandomAccessCollection, Sendable {
   /// The cursor for the next page, which continues after the last record; nil if there are no more records.
   public let next: RecordCursor?
   /// The number of the collection's keys that no result includes: keys that hold no record, and unreadable records that
-  /// the query was told to skip. See ``RecordCollection/problems()``.
+  /// the query was told to skip. See ``TernRecords/problems()``.
   public let unreadableCount: Int
 
   /// The position of the first record, which is always 0.

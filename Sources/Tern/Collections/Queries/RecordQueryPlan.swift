@@ -1,6 +1,6 @@
 internal import TernIndex
 
-/// Describes how a query finds its records. ``RecordSelection/explain(limit:)`` returns one.
+/// Describes how a query finds its records. ``TernSelection/explain(limit:)`` returns one.
 ///
 /// These examples show how many index entries a query reads:
 ///

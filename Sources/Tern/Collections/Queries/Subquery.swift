@@ -30,18 +30,6 @@ extension RecordQuery {
   }
 }
 
-extension RecordSelection {
-  /// Returns a subquery for the values of a field in the matching records, to pass to `oneOf` or `containsAny`. See
-  /// ``Subquery``.
-  public func select<Field: Indexable>(_ field: KeyPath<Value, Field>) -> Subquery<Field> { query.select(field) }
-
-  /// Returns a subquery for the elements of an array or set field in the matching records, to pass to `oneOf` or
-  /// `containsAny`.
-  @_disfavoredOverload
-  public func select<Elements: IndexField & Sequence>(_ field: KeyPath<Value, Elements>) -> Subquery<Elements.Element>
-  where Elements.Element: Indexable { query.select(field) }
-}
-
 extension RecordCondition {
   /// Matches the records whose field equals one of a subquery's values. As in Swift, nil equals nil.
   public static func oneOf<Field: Indexable>(_ field: KeyPath<Value, Field>, _ values: Subquery<Field>)

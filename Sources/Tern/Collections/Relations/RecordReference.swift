@@ -11,7 +11,7 @@ internal import TernSharding
 
 /// What the removal of a record does to the records that refer to it.
 ///
-/// The leader also applies these rules if you remove a record by its key with `leader.delete(key)`. Its references also
+/// The leader also applies these rules if you remove a record by its key with `store.delete(key)`. Its references also
 /// hold for a plain `set` or `delete` of a record's key in a follower's transaction.
 public struct RecordRemovalRule: Hashable, Sendable {
   enum Action { case restrict, cascade, setNull }

@@ -2,12 +2,12 @@ internal import TernEngine
 internal import TernIndex
 
 /// Describes the related records, or facts about them, to read for each record of a page. See
-/// ``RecordSelecting/page(_:after:including:)``.
+/// ``TernSelecting/page(_:after:including:fileID:line:)``.
 public struct RecordRelation<Value: Record, Related: Sendable>: @unchecked Sendable {
   /// It only holds key paths and queries.
   let read: (Value, borrowing Reader) throws -> Related
   /// For a store that cannot read all at one moment.
-  let fetch: (Value, any KeyspaceLeading) async throws -> Related
+  let fetch: (Value, TernKeyspace) async throws -> Related
 
   /// Relates each record to the record whose id is in `field`: `.one(Project.self, by: \.project)`. The related value
   /// is nil if that record does not exist.
@@ -16,7 +16,7 @@ public struct RecordRelation<Value: Record, Related: Sendable>: @unchecked Senda
     RecordRelation {
       try $1.get(type, id: $0[keyPath: field])
     } fetch: {
-      try await $1.collection(type).get($0[keyPath: field], .leader)
+      try await $1.records(type).get($0[keyPath: field])
     }
   }
 
@@ -27,9 +27,9 @@ public struct RecordRelation<Value: Record, Related: Sendable>: @unchecked Senda
     RecordRelation { record, db in
       guard let id: Target.ID = record[keyPath: field] else { return nil }
       return try db.get(type, id: id)
-    } fetch: { record, cluster in
+    } fetch: { record, keyspace in
       guard let id: Target.ID = record[keyPath: field] else { return nil }
-      return try await cluster.collection(type).get(id, .leader)
+      return try await keyspace.records(type).get(id)
     }
   }
 
@@ -43,8 +43,7 @@ public struct RecordRelation<Value: Record, Related: Sendable>: @unchecked Senda
     RecordRelation {
       try $1.page(query($0), size: limit ?? .max).records
     } fetch: {
-      try await RecordSelection(collection: $1.collection(Target.self), query: query($0)).page(limit ?? .max, .leader)
-        .records
+      try await TernSelection(collection: $1.records(Target.self), query: query($0)).page(limit ?? .max).records
     }
   }
 
@@ -55,7 +54,7 @@ public struct RecordRelation<Value: Record, Related: Sendable>: @unchecked Senda
     RecordRelation {
       try $1.count(of: query($0))
     } fetch: {
-      try await RecordSelection(collection: $1.collection(Target.self), query: query($0)).count(.leader)
+      try await TernSelection(collection: $1.records(Target.self), query: query($0)).count()
     }
   }
 
@@ -66,7 +65,7 @@ public struct RecordRelation<Value: Record, Related: Sendable>: @unchecked Senda
     RecordRelation {
       try $1.exists(query($0))
     } fetch: {
-      try await RecordSelection(collection: $1.collection(Target.self), query: query($0).unordered).first(.leader)
+      try await TernSelection(collection: $1.records(Target.self), query: query($0).unordered).first()
         != nil
     }
   }
@@ -121,63 +120,4 @@ public struct RelatedPage<Value: Record, Related: Sendable>: RandomAccessCollect
   public var endIndex: Int { related.count }
   /// The record at `position`, with its related value. Traps if the position is out of range, like an array.
   public subscript(position: Int) -> (record: Value, related: Related) { (page[position], related[position]) }
-}
-
-extension RecordSelecting {
-  /// Returns up to `size` matching records in this instance's data, each with its related records. All are read at one
-  /// moment.
-  ///
-  /// - Throws: the errors of ``RecordSelection/page(_:after:)``, for both collections.
-  @_disfavoredOverload
-  public func page<Related>(
-    _ size: Int, after cursor: RecordCursor? = nil, including relation: RecordRelation<Value, Related>
-  ) throws
-    -> RelatedPage<Value, Related>
-  { try page(size, after: cursor, including: relation, fileID: #fileID) }
-
-  @_documentation(visibility: internal)
-  public func page<Related>(
-    _ size: Int, after cursor: RecordCursor? = nil, including relation: RecordRelation<Value, Related>,
-    fileID: StaticString = #fileID,
-    line: UInt = #line
-  ) throws -> RelatedPage<Value, Related> {
-    let selection: RecordSelection<Value> = self.where(.all)
-    selection.collection.noteLocalRead(fileID, line)
-    return try selection.collection.query(.query, fileID, line) { db in
-      db.exemptCall(of: selection.collection.schema, isSynchronous: true)
-      return try db.page(selection.query, size: size, after: cursor, including: relation)
-    }
-  }
-
-  /// Returns up to `size` matching records, each with its related records. The result is as fresh as `consistency`
-  /// requires. The call waits for indexes that are being built. On a Redis Cluster, the related records are read after
-  /// the page.
-  @_disfavoredOverload
-  public func page<Related>(
-    _ size: Int, after cursor: RecordCursor? = nil, including relation: RecordRelation<Value, Related>,
-    _ consistency: ReadConsistency
-  ) async throws -> RelatedPage<Value, Related> {
-    try await page(size, after: cursor, including: relation, consistency, fileID: #fileID)
-  }
-
-  @_documentation(visibility: internal)
-  public func page<Related>(
-    _ size: Int, after cursor: RecordCursor? = nil, including relation: RecordRelation<Value, Related>,
-    _ consistency: ReadConsistency,
-    fileID: StaticString = #fileID, line: UInt = #line
-  ) async throws -> RelatedPage<Value, Related> {
-    let selection: RecordSelection<Value> = self.where(.all)
-    let search: RecordSearch<Value> = try RecordSearch(selection.query, selection.collection.schema)
-    let wanted = RecordAggregate(query: search, rows: .page(size: size, after: cursor)) {
-      try $0.page(size, after: cursor, in: $1)
-    } gather: {
-      try search.page(size, of: try await $0.find(size, after: cursor))
-    }
-    let found: (page: RecordPage<Value>, related: [Related]) = try await selection.collection.withStore(
-      meter: selection.collection.meter(.query, fileID, line)
-    ) {
-      try await $0.page(wanted, including: relation, consistency)
-    }
-    return RelatedPage(page: found.page, related: found.related)
-  }
 }

@@ -29,7 +29,7 @@ extension Reader {
     return related
   }
 
-  /// Returns the plan by which `query` would find its records now. See ``RecordSelection/explain(limit:)``.
+  /// Returns the plan by which `query` would find its records now. See ``TernSelection/explain(limit:)``.
   ///
   /// - Throws: the errors of ``page(_:size:after:)``; ``TernError/Code/noIndex`` on a Redis Cluster.
   public borrowing func explain<Value>(_ query: RecordQuery<Value>, limit: Int? = nil) throws -> RecordQueryPlan {

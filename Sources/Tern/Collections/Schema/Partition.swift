@@ -65,7 +65,7 @@ extension Writer {
   borrowing func newRecord<Value>(inPartitionOf schema: RecordSchema<Value>, _ make: (Value.ID) throws -> Value) throws
     -> Value
   where Value.ID: FixedWidthInteger {
-    let bucket: Int = Bucket.of(schema.partition(of: try RecordCollection<Value>.made(by: make, id: 1)) ?? [])
+    let bucket: Int = Bucket.of(schema.partition(of: try TernRecords<Value>.made(by: make, id: 1)) ?? [])
     let counter: Bytes = schema.counterKey(of: bucket)
     // The counter from before the partition key is in another slot, and no longer changes.
     let shared: Int = try Reader(database.engine, 0, coder: coder).get(schema.layout.counterKey, as: Int.self) ?? 0
@@ -78,7 +78,7 @@ extension Writer {
       let isTaken: Bool =
         try reader.direct.tracker?.probing(key) { exists(try reader.key(Value.ID(clamping: id), schema).name) }
         ?? exists(key)
-      if !isTaken { return try RecordCollection<Value>.made(by: make, id: id) }
+      if !isTaken { return try TernRecords<Value>.made(by: make, id: id) }
       skip = KeyWrite.step(after: max(skip, Bucket.count / 4))
     }
   }

@@ -1,4 +1,4 @@
-/// A type of the program whose values are kept in a ``RecordCollection``, and found by their fields. See
+/// A type of the program whose values are kept in ``TernRecords``, and found by their fields. See
 /// <doc:Collections>.
 ///
 /// ```swift

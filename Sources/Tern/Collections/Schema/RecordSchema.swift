@@ -348,11 +348,7 @@ final class RecordSchema<Value: Record>: NamedSchema {
     withUnsafePointer(to: &record) { appendFields(at: $0, to: &values) }
   }
 
-  /// Runs a read of the key's string, and names the key if it holds something else.
-  func naming<Result>(_ key: Key, _ read: () throws -> Result) throws -> Result {
-    do { return try read() } catch { throw Self.named(error, key) }
-  }
-
+  /// Names the key in the error of a read, if the key holds something other than a string.
   static func named(_ error: any Error, _ key: Key) -> any Error {
     guard (error as? TernError)?.code == .wrongType else { return error }
     return TernError(.notConvertible, "'\(key.name)' is not a string, and so cannot be read as \(Value.self)")
@@ -380,7 +376,7 @@ final class RecordSchema<Value: Record>: NamedSchema {
     TernError(
       line:
         "NOINDEX the indexes of '\(layout.name)' are not here: declare them by calling "
-        + "keyspace.records(\(Value.self).self) on every instance. On a Redis Cluster, queries need a ReadConsistency, "
+        + "keyspace.records(\(Value.self).self) on every instance. On a Redis Cluster, explain(), problems() "
         + "and searches by words or vectors do not work")
   }
 }

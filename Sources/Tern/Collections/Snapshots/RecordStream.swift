@@ -8,9 +8,8 @@ internal import TernIndex
 /// do not affect it. Until the loop ends, the node keeps the old version of everything that is overwritten. Unless an
 /// index has the query's condition and order, the loop may also hold the ids and sorted values of all matches.
 public struct RecordStream<Value: Record>: AsyncSequence, Sendable {
-  fileprivate let selection: RecordSelection<Value>
-  fileprivate let consistency: ReadConsistency
-  fileprivate let site: CallSite
+  let selection: TernSelection<Value>
+  let site: CallSite
 
   /// Creates an iterator. It takes its snapshot at the first call of `next`.
   public func makeAsyncIterator() -> AsyncIterator { AsyncIterator(state: .unopened(self)) }
@@ -28,7 +27,7 @@ public struct RecordStream<Value: Record>: AsyncSequence, Sendable {
 
     /// The next record; nil after the last one.
     ///
-    /// - Throws: the errors of ``RecordSelection/page(_:after:_:)``; ``TernError/Code/severalSlots`` on a Redis
+    /// - Throws: the errors of a query; ``TernError/Code/severalSlots`` on a Redis
     ///   Cluster; `CancellationError`, so that a cancelled export does not look complete.
     public mutating func next() async throws -> Value? {
       while page.isEmpty {
@@ -49,8 +48,8 @@ public struct RecordStream<Value: Record>: AsyncSequence, Sendable {
   func pager() async throws -> SnapshotPager<Value> {
     let search: RecordSearch<Value> = try RecordSearch(selection.query, selection.collection.schema)
     selection.collection.obstacles?.note(
-      "a loop over a query", of: Value.collectionName, advice: "use page(_:after:_:)")
-    return try await selection.collection.backend.onNode(otherwise: .noCommonMoment) { _ in
+      "a loop over a query", of: Value.collectionName, advice: "use page(_:after:)")
+    return try await selection.collection.keyspace.onInstance(otherwise: .noCommonMoment) { _ in
       let (search, snapshot): (RecordSearch<Value>, RecordSnapshot) = try await snapshot(for: search)
       let meter: CallMeter? = selection.collection.meter(.stream, site.file, site.line)
       defer { meter?.end() }
@@ -64,7 +63,7 @@ public struct RecordStream<Value: Record>: AsyncSequence, Sendable {
 
   private func snapshot(for search: RecordSearch<Value>) async throws -> (resolved: RecordSearch<Value>, RecordSnapshot)
   {
-    try await selection.collection.host.query(consistency) { db in
+    try await selection.collection.host.query(selection.collection.consistency) { db in
       db.direct.tracker?.note(obstacle: TernError.noCommonMoment.message)
       try selection.collection.schema.indexes(in: db).complete().noteAllDocuments()
       return (try search.resolved(in: db), try Node.result(db.trace?.snapshot))
@@ -72,27 +71,8 @@ public struct RecordStream<Value: Record>: AsyncSequence, Sendable {
   }
 }
 
-extension RecordSelecting {
-  /// Returns a sequence of the records that match at one moment, without holding them all in memory. The result is as
-  /// fresh as `consistency` requires.
-  @_disfavoredOverload
-  public func stream(_ consistency: ReadConsistency) -> RecordStream<Value> { stream(consistency, fileID: #fileID) }
-
-  @_documentation(visibility: internal)
-  public func stream<Called>(
-    _ consistency: ReadConsistency, fileID: StaticString = #fileID, line: UInt = #line, called: Called.Type = Void.self
-  ) -> RecordStream<Value> {
-    RecordStream(selection: self.where(.all), consistency: consistency, site: CallSite(fileID, line))
-  }
-}
-
-extension RecordSelection: AsyncSequence {
-  /// Creates an iterator over the records that match at one moment in this instance's data. See ``RecordStream``.
-  public func makeAsyncIterator() -> RecordStream<Value>.AsyncIterator { stream(.local).makeAsyncIterator() }
-}
-
 extension TernError {
   fileprivate static let noCommonMoment: TernError = TernError(
     .severalSlots,
-    "a Redis Cluster cannot read a collection at one moment: use page(_:after:_:) instead of a loop over the query")
+    "a Redis Cluster cannot read a collection at one moment: use page(_:after:) instead of a loop over the query")
 }

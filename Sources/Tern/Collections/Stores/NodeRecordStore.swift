@@ -3,30 +3,25 @@ internal import TernIndex
 internal import TernNode
 internal import TernSharding
 
-/// A leader as one word, so that a `NodeRecordStore` is cheap to copy.
-final class QueueHandle: Sendable {
-  let leader: any NodeLeading
-
-  init(_ leader: any NodeLeading) { self.leader = leader }
-}
-
 /// The records of a collection on this instance's node. Reads use its own data, and writes are entries of its commit
 /// queue.
 struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
   private typealias Key = RecordSchema<Value>.Key
 
-  let collection: RecordCollection<Value>
-  let queue: QueueHandle
+  let collection: TernRecords<Value>
+  let instance: any Instance
   let meter: CallMeter?
 
-  private var leader: any NodeLeading { queue.leader }
+  private var options: CommitOptions { collection.state.keyspace.commitOptions(on: instance) }
+  /// `withStore` follows a mirror's switch, so the calls within it must not.
+  private var keyspace: TernKeyspace { collection.keyspace.ignoringSwitch }
   private var schema: RecordSchema<Value> { collection.schema }
 
   // MARK: reads
 
   nonisolated(nonsending) func records(_ ids: [Value.ID], _ consistency: ReadConsistency) async throws -> [Value?] {
     try await collection.host.read(consistency) { db in
-      db.exemptCall(of: schema)
+      db.exemptCall()
       return try meter.run(in: db) { try $0.records(ids, schema) }
     }
   }
@@ -64,7 +59,7 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
     _ consistency: ReadConsistency
   ) async throws -> (page: Page, related: [Related]) {
     try await collection.host.query(consistency) { db in
-      db.exemptCall(of: schema)
+      db.exemptCall()
       return try meter.run(in: db) { db in
         let page: Page = try db.aggregate(wanted)
         return (page, try db.related(to: page, by: relation))
@@ -82,7 +77,7 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
     var key: Key = try schema.key(record.id)
     if let spellings: IDSpellings = schema.spellings(of: key) { key = try await locate(spellings) }
     return try await withFinalVersion { final in
-      try await leader.commitChange(of: .nothing, plain: plain, meter: meter) { _, _ in
+      try await instance.commitChange(of: .nothing, options: options, plain: plain, meter: meter) { _, _ in
         var change: KeyChange = try change(to: record, at: key, isNew: isNew, lifetime, final: final)
         if let use: IDUse = schema.idUse(of: key) { change.ids = [use] }
         return change
@@ -93,7 +88,9 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
   nonisolated(nonsending) func insert(_ lifetime: Duration?, _ make: (Int) throws -> Value) async throws -> Value {
     try await withFinalVersion { final in
       var made: Value?
-      try await leader.commitChange(of: .newID(counter: schema.counterKey), plain: plain, meter: meter) { _, id in
+      try await instance.commitChange(
+        of: .newID(counter: schema.counterKey), options: options, plain: plain, meter: meter
+      ) { _, id in
         let record: Value = try make(id)
         made = record
         return try change(to: record, at: try schema.key(record.id), isNew: true, lifetime, final: final)
@@ -108,7 +105,8 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
     return try await withFinalVersion { final in
       var result: Value?
       do {
-        try await leader.commitChange(of: .value(of: key.name), plain: plain, meter: meter) { stored, _ in
+        try await instance.commitChange(of: .value(of: key.name), options: options, plain: plain, meter: meter) {
+          stored, _ in
           result = nil
           guard let stored else { return KeyChange(key: key.name, action: .nothing) }
           meter?.callSite.add(1, to: .found)
@@ -130,7 +128,7 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
   nonisolated(nonsending) func delete(_ id: Value.ID) async throws -> Bool {
     var key: Key = try schema.key(id)
     if let spellings: IDSpellings = schema.spellings(of: key) { key = try await locate(spellings) }
-    return try await leader.runWithPosition(.command("DEL", key.name)).value.integer == 1
+    return try await keyspace.runAndCatchUp(.delete(key.name), on: instance)
   }
 
   nonisolated(nonsending) func expire(_ id: Value.ID, in lifetime: Duration?) async throws -> Bool {
@@ -138,7 +136,7 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
     if let spellings: IDSpellings = schema.spellings(of: key) { key = try await locate(spellings) }
     let command: KeyspaceCommand<Reply> =
       lifetime.map { .command("PEXPIRE", key.name, $0.wholeMilliseconds) } ?? .command("PERSIST", key.name)
-    return try await leader.runWithPosition(command).value.integer == 1
+    return try await keyspace.runAndCatchUp(command, on: instance).integer == 1
   }
 
   nonisolated(nonsending) func update(
@@ -146,22 +144,22 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
   ) async throws
     -> Int
   {
-    try await leader.commitClosure(leader.commitOptions, at: site) { db in
-      db.reader.exemptCall(of: schema)
+    try await instance.commitClosure(options, at: site) { db in
+      db.reader.exemptCall()
       return try db.update(query, change)
-    }.value
+    }
   }
 
   nonisolated(nonsending) func delete(_ query: RecordQuery<Value>, at site: CallSite) async throws -> Int {
-    try await leader.commitClosure(leader.commitOptions, at: site) { db in
-      db.reader.exemptCall(of: schema)
+    try await instance.commitClosure(options, at: site) { db in
+      db.reader.exemptCall()
       return try db.delete(query)
-    }.value
+    }
   }
 
   // MARK: versions
 
-  nonisolated(nonsending) func finalVersion() async throws -> Int { try await schema.versions.final(on: leader) }
+  nonisolated(nonsending) func finalVersion() async throws -> Int { try await schema.versions.final(in: keyspace) }
 
   nonisolated(nonsending) func obstacle(toVersion version: Int) async throws -> String? {
     try await collection.host.read(.leader) { _ in }
@@ -170,7 +168,9 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
 
   nonisolated(nonsending) func raiseFinalVersion(to version: Int) async throws {
     let key: Bytes = schema.versions.key
-    try await leader.commitChange(of: .value(of: key), plain: PlainLeader(leader: leader)) { stored, _ in
+    try await instance.commitChange(
+      of: .value(of: key), options: options, plain: PlainLeader(keyspace, instance: instance)
+    ) { stored, _ in
       KeyChange(key: key, action: RecordVersions.final(in: stored) < version ? .set(Bytes(version)) : .nothing)
     }
   }
@@ -180,7 +180,7 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
   /// Callers test for spellings themselves, which spares all other writes an asynchronous frame.
   private nonisolated(nonsending) func locate(_ spellings: IDSpellings) async throws -> Key {
     try await collection.host.read(.leader) { [schema] db in
-      db.exemptCall(of: schema)
+      db.exemptCall()
       return schema.key(named: spellings.find(in: db))
     }
   }
@@ -192,20 +192,20 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
     async throws -> Result
   {
     schema.versions.isReversible
-      ? try await schema.versions.withFinal(on: leader, write) : try await write(schema.version)
+      ? try await schema.versions.withFinal(in: keyspace, on: instance, write) : try await write(schema.version)
   }
 
   private func change(to record: Value, at key: Key, isNew: Bool, _ lifetime: Duration?, final: Int) throws
     -> KeyChange
   {
-    try RecordCollection<Value>.check(lifetime)
+    try TernRecords<Value>.check(lifetime)
     var change: KeyChange = try change(
       to: record, try schema.encode(record, at: key, final: final), at: key, old: nil, final: final)
     change.condition = isNew ? .new : .any
     change.milliseconds = lifetime?.wholeMilliseconds ?? 0
     // A rehearsal compares the partition keys, and shows `slotCheck` an id with a hash tag.
     if !isNew && schema.clusterLayout.partitionField != nil
-      || schema.layout.ids == .text && leader.checksSlots && key.name.hashTag != nil
+      || schema.layout.ids == .text && instance.checksSlots && key.name.hashTag != nil
     {
       change.needsRehearsal = true
     }
@@ -214,12 +214,12 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
 
   private func change(to record: Value, _ json: Bytes, at key: Key, old: Value?, final: Int) throws -> KeyChange {
     var change = KeyChange(key: key.name, action: .set(json), uniqueIndexes: schema.uniqueIndexes)
-    if schema.hasRules || leader.checksSlots {
+    if schema.hasRules || instance.checksSlots {
       change.check = { [schema] db in try db.check(record, json, at: key, old: old, schema) }
     }
     if schema.versions.isReversible { schema.versions.require(final: final, for: &change) }
     guard schema.hasReferences else { return change }
-    change.needsRehearsal = leader.checksSlots
+    change.needsRehearsal = instance.checksSlots
     _ = try schema.brokenReferences(of: record, old: old) { target in
       change.references.append(target)
       return true
@@ -232,8 +232,10 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
   }
 
   private var plain: PlainLeader? {
-    !schema.hasReferences
-      ? PlainLeader(leader: leader, collection: (schema.layout.name, { try await checkUniqueHere($1, at: $0) })) : nil
+    guard !schema.hasReferences else { return nil }
+    var plain = PlainLeader(keyspace, instance: instance)
+    plain.collection = (schema.layout.name, { try await checkUniqueHere($1, at: $0) })
+    return plain
   }
 
   /// Only a write at the same time on another instance can get past this check.

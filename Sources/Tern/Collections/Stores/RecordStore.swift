@@ -53,7 +53,7 @@ protocol RecordStore<Value> {
   nonisolated(nonsending) func raiseFinalVersion(to version: Int) async throws
 }
 
-extension RecordCollection {
+extension TernRecords {
   /// The only function that chooses a store. After a switch or a return during the call, `body` runs again with the
   /// other one.
   ///
@@ -65,8 +65,8 @@ extension RecordCollection {
   {
     defer { withExtendedLifetime(self) { meter?.end() } }
     // `route` would begin in the same way, with three more asynchronous frames.
-    if let queue: QueueHandle = try unswitchedQueue {
-      do { return try await body(NodeRecordStore(collection: self, queue: queue, meter: meter)) } catch let error
+    if let instance: any Instance = try unswitchedInstance {
+      do { return try await body(NodeRecordStore(collection: self, instance: instance, meter: meter)) } catch let error
         as TernError
         where error.isRedirection
       {
@@ -81,8 +81,8 @@ extension RecordCollection {
   )
     async throws -> Result
   {
-    try await backend.route { leader in
-      try await body(NodeRecordStore(collection: self, queue: QueueHandle(leader), meter: meter))
+    try await keyspace.route { instance in
+      try await body(NodeRecordStore(collection: self, instance: instance, meter: meter))
     } there: { cluster in
       try await body(ClusterRecordStore<Value>(records: try await cluster.records(schema)))
     }

@@ -2,14 +2,18 @@ internal import TernDrivers
 internal import TernEngine
 internal import TernIndex
 
-extension RecordCollection {
+extension TernRecords {
   /// Adds a record for each line of JSON, in short transactions. It reads exports, and PostgreSQL's names, dates and
   /// bytes, and skips empty lines. A line without its integer id or UUID gets a new one. See <doc:ImportAndExport>.
+  ///
+  /// The call reads names and values as `tern-server --import` does, and ``ImportOptions`` has the same options. Unlike
+  /// that command, it refuses a record that refers to a later line.
   ///
   /// - Parameters:
   ///   - options: how names and ambiguous values are read, and what happens to records that exist.
   ///   - migration: a name under which the progress is stored with each batch. A call with that name continues after
-  ///     the lines that were imported, and does nothing after the migration has finished.
+  ///     the lines that were imported, and throws if they have changed. Give each file its own name, because a
+  ///     finished migration inserts nothing.
   /// - Returns: the number of lines that are not empty. For a migration, this is the total of all its calls.
   /// - Throws: ``TernError/Code/notConvertible`` for a line that does not fit the type; the errors of
   ///   `insertInBatches`. The message names the line. Earlier batches stay committed.
@@ -25,6 +29,12 @@ extension RecordCollection {
 
   /// Adds a record for each line of JSON in the file at `path`, in short transactions, and returns the number of lines
   /// that are not empty. The file is read in small pieces on the caller's thread. See <doc:ImportAndExport>.
+  ///
+  /// The call reads names and values as `tern-server --import` does, and ``ImportOptions`` has the same options. Unlike
+  /// that command, it refuses a record that refers to a later line.
+  ///
+  /// With a `migration` name, a repeated call skips the lines that were already imported, and throws if they have
+  /// changed. Give each file its own name, because a finished migration inserts nothing.
   @discardableResult
   public nonisolated(nonsending) func importJSONLines(
     fromFile path: String, options: ImportOptions = ImportOptions(), migration: String? = nil,
@@ -94,25 +104,28 @@ extension RecordCollection {
 
   private func report(_ warnings: [String], to handler: (@Sendable (String) -> Void)?) {
     guard let handler else {
-      backend.types?.warn(warnings.map { "import into '\(schema.layout.name)', \($0)" })
+      keyspace.types?.warn(warnings.map { "import into '\(schema.layout.name)', \($0)" })
       return
     }
     for warning in warnings { handler(warning) }
   }
 }
 
-extension RecordSelecting {
+extension TernSelecting {
   /// Writes the matching records of one moment as lines of JSON, with their lifetimes and the fields that this type
-  /// does not know. It reads a snapshot, as ``RecordStream`` does. See <doc:ImportAndExport>.
+  /// does not know. See <doc:ImportAndExport>.
+  ///
+  /// The export reads a snapshot in small pages. Until it ends, the node keeps the old version of everything that is
+  /// overwritten, so do not let a slow client set its pace.
   ///
   /// - Parameter write: is called repeatedly, each time with one or more whole lines in UTF-8.
   /// - Returns: the number of records.
   /// - Throws: errors of `write`, and those of a ``RecordStream``.
   @discardableResult
   public nonisolated(nonsending) func exportJSONLines(
-    _ consistency: ReadConsistency = .leader, to write: nonisolated(nonsending) ([UInt8]) async throws -> Void
+    to write: nonisolated(nonsending) ([UInt8]) async throws -> Void
   ) async throws -> Int {
-    var pager: SnapshotPager<Value> = try await stream(consistency).pager()
+    var pager: SnapshotPager<Value> = try await stream().pager()
     var count: Int = 0
     while case let lines = try pager.nextLines(), !lines.isEmpty {
       try await write(lines.flatMap { $0 + "\n".utf8 })

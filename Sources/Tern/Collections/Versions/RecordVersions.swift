@@ -62,8 +62,8 @@ final class RecordVersions: Sendable {
   }
 
   /// The final version on the leader, or on a Redis Cluster.
-  func final(on leader: any KeyspaceLeading) async throws -> Int {
-    Self.final(in: try await leader.run(.command("MGET", key))[0].bytes)
+  func final(in store: TernKeyspace) async throws -> Int {
+    Self.final(in: try await store.run(.command("MGET", key))[0].bytes)
   }
 
   /// Names unique indexes so that only a leader with the same version checks them for the sender. An older leader can

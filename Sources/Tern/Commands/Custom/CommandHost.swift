@@ -21,7 +21,7 @@ extension CommandHost {
     try call.engine.runCustom(command, for: call.session) {
       try checkingSlots(command) { tracker in
         let db = try Writer(call.engine, call.session.databaseIndex, coder: coder, tracker: tracker)
-        return try call.engine.runDiscardably { try body(db) }
+        return try ClosureRun(call.engine).perform { try body(db) }
       }
     }
   }
@@ -92,7 +92,7 @@ extension CustomCommand {
       return try engine.runCustom(name, for: nil) {
         func run(_ tracker: KeyTracker?) throws -> Output {
           let db = try Writer(engine, database, coder: host.coder, tracker: tracker)
-          return try host.running(name) { try engine.runDiscardably { try runWithinMemory(db) } }
+          return try host.running(name) { try ClosureRun(engine).perform { try runWithinMemory(db) } }
         }
         return if let outer { try run(outer) } else { try host.checkingSlots(name, run) }
       }

@@ -98,7 +98,6 @@ extension KeyspaceCommand {
   /// Wraps a custom command, so that it can be passed to the calls that take a ``KeyspaceCommand``.
   ///
   /// - Throws: ``TernError/Code/notEncodable``.
-  @_disfavoredOverload
   public static func command<Command: CustomCommand>(_ command: Command) throws(TernError) -> KeyspaceCommand
   where Command.Output == Value {
     KeyspaceCommand(try KeyspaceRequest(command)) { try CommandValue.output(Value.self, in: $0, of: Command.name) }

@@ -12,22 +12,19 @@ struct ProcedureCaller: Sendable {
   init(declaring definition: ProcedureDefinition, in store: TernKeyspace) {
     self.definition = definition
     self.store = store
-    problem = store.backend.host?.declare(definition)
+    problem = store.instance?.declare(definition)
   }
 
   /// - Parameter words: see `ProcedureWords`
   nonisolated(nonsending) func call(_ words: [Bytes], once: OnceRecord?, at site: CallSite) async throws -> Reply {
     if let problem { throw problem }
-    try store.checkOptions()
-    if case .node(let leader, _) = store.backend, leader.database != 0 {
-      leader.obstacles?.noteDatabase(leader.database, of: .command(definition.name))
-    }
+    if store.database != 0 { store.obstacles?.noteDatabase(store.database, of: .command(definition.name)) }
     do {
       return try await store.measuring(definition.name, at: site) {
-        try await store.backend.route { host in
-          let batch = try ForwardedBatch(words: words, once: once, host.commandTable)
-          let write = CommandWrite(batch, options: host.commitOptions)
-          return try Node.result(try await host.commit(write).replies.first).get()
+        try await store.route { instance in
+          let batch = try ForwardedBatch(words: words, once: once, instance.commandTable)
+          let write = CommandWrite(batch, options: store.commitOptions(on: instance))
+          return try Node.result(try await instance.commit(write).replies.first).get()
         } there: { cluster in
           try await run(words, once: once, on: cluster)
         }
@@ -45,7 +42,7 @@ struct ProcedureCaller: Sendable {
     func answer(in db: borrowing Writer) throws -> RESPValue {
       do { return try definition.answer(Array(words.dropFirst()), in: db) } catch { throw TernError(ofCommand: error) }
     }
-    let limit: Duration? = store.backend.host?.commitOptions.limit
+    let limit: Duration? = store.options.timeLimit
     guard let once else { return Reply(try await ClusterTransaction.perform(on: cluster, within: limit, answer)) }
     return Reply(
       try await ClusterTransaction.performOnce(on: cluster, within: limit) { db in

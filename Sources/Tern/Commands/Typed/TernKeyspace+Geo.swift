@@ -29,7 +29,7 @@ extension TernKeyspace {
 
   /// Finds the places inside a circle or a box. This is the command `GEOSEARCH`.
   public func geosearch(
-    _ key: some KeyspaceBytes, from: GEOSEARCH.From, by: GEOSEARCH.By, order: GEOSEARCH.Order? = nil,
+    _ key: some KeyspaceBytes, from: GEOSEARCH.From? = nil, by: GEOSEARCH.By, order: GEOSEARCH.Order? = nil,
     countBlock: GEOSEARCH.CountBlock? = nil, withcoord: Bool = false, withdist: Bool = false, withhash: Bool = false,
     fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> [GeoMatch] {
@@ -41,9 +41,9 @@ extension TernKeyspace {
 
   /// Keeps the places inside a circle or a box. This is the command `GEOSEARCHSTORE`.
   @discardableResult public func geosearchstore(
-    destination: some KeyspaceBytes, source: some KeyspaceBytes, from: GEOSEARCHSTORE.From, by: GEOSEARCHSTORE.By,
-    order: GEOSEARCHSTORE.Order? = nil, countBlock: GEOSEARCHSTORE.CountBlock? = nil, storedist: Bool = false,
-    fileID: StaticString = #fileID, line: UInt = #line
+    destination: some KeyspaceBytes, source: some KeyspaceBytes, from: GEOSEARCHSTORE.From? = nil,
+    by: GEOSEARCHSTORE.By, order: GEOSEARCHSTORE.Order? = nil, countBlock: GEOSEARCHSTORE.CountBlock? = nil,
+    storedist: Bool = false, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Int {
     try await run(
       .geosearchstore(

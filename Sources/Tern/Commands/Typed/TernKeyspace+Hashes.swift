@@ -89,12 +89,14 @@ extension TernKeyspace {
 
   /// Sets fields of a hash, and when they expire. This is the command `HSETEX`.
   @discardableResult public func hsetex(
-    _ key: some KeyspaceBytes, fieldsCondition: HSETEX.FieldsCondition? = nil, expiration: HSETEX.Expiration? = nil,
-    fieldsData: [HSETEX.FieldsData], fileID: StaticString = #fileID, line: UInt = #line
+    _ key: some KeyspaceBytes, keyCondition: HSETEX.KeyCondition? = nil, fieldsCondition: HSETEX.FieldsCondition? = nil,
+    expiration: HSETEX.Expiration? = nil, fieldsData: [HSETEX.FieldsData], fileID: StaticString = #fileID,
+    line: UInt = #line
   ) async throws -> Int {
     try await run(
-      .hsetex(key, fieldsCondition: fieldsCondition, expiration: expiration, fieldsData: fieldsData), fileID: fileID,
-      line: line)
+      .hsetex(
+        key, keyCondition: keyCondition, fieldsCondition: fieldsCondition, expiration: expiration,
+        fieldsData: fieldsData), fileID: fileID, line: line)
   }
 
   /// Sets a field of a hash, if it does not exist. This is the command `HSETNX`.

@@ -3,11 +3,12 @@
 extension TernKeyspace {
   /// Appends an entry to a stream. This is the command `XADD`.
   @discardableResult public func xadd(
-    _ key: some KeyspaceBytes, nomkstream: Bool = false, trim: XADD.Trim? = nil, idSelector: XADD.IdSelector,
-    data: [XADD.Data], fileID: StaticString = #fileID, line: UInt = #line
+    _ key: some KeyspaceBytes, nomkstream: Bool = false, idmp: XADD.Idmp? = nil, trim: XADD.Trim? = nil,
+    idSelector: XADD.IdSelector, data: [XADD.Data], fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Bytes? {
     try await run(
-      .xadd(key, nomkstream: nomkstream, trim: trim, idSelector: idSelector, data: data), fileID: fileID, line: line)
+      .xadd(key, nomkstream: nomkstream, idmp: idmp, trim: trim, idSelector: idSelector, data: data), fileID: fileID,
+      line: line)
   }
 
   /// Sets how long a stream remembers the messages of a producer, and how many. This is the command `XCFGSET`.

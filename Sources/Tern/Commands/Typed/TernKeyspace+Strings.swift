@@ -32,7 +32,8 @@ extension TernKeyspace {
   { try await run(.digest(key), fileID: fileID, line: line) }
 
   /// Returns the string at a key. This is the command `GET`.
-  public func get(_ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line) async throws -> Bytes?
+  @_disfavoredOverload public func get(_ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line)
+    async throws -> Bytes?
   { try await run(.get(key), fileID: fileID, line: line) }
 
   /// Returns the string at a key and removes the key. This is the command `GETDEL`.

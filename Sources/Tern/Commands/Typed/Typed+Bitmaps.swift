@@ -3,11 +3,12 @@
 /// The types of the options that the command `BITCOUNT` takes.
 public enum BITCOUNT {
   /// A choice between these options of `BITCOUNT`: `BYTE | BIT`.
-  public enum Unit: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Unit: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Measures the range in bytes. This is `BYTE` in the syntax of `BITCOUNT`.
-    case byte = "BYTE"
+    public static let byte = Self(word: "BYTE")
     /// Measures the range in bits. This is `BIT` in the syntax of `BITCOUNT`.
-    case bit = "BIT"
+    public static let bit = Self(word: "BIT")
   }
 
   /// Arguments that `BITCOUNT` takes together: `end [BYTE | BIT]`.
@@ -63,13 +64,14 @@ public enum BITFIELD {
   }
 
   /// A choice between these options of `BITFIELD`: `WRAP | SAT | FAIL`.
-  public enum OverflowBlock: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct OverflowBlock: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Wraps around on overflow. This is `WRAP` in the syntax of `BITFIELD`.
-    case wrap = "WRAP"
+    public static let wrap = Self(word: "WRAP")
     /// Stops at the smallest or the largest value on overflow. This is `SAT` in the syntax of `BITFIELD`.
-    case sat = "SAT"
+    public static let sat = Self(word: "SAT")
     /// Skips a write that would overflow, and returns nil for it. This is `FAIL` in the syntax of `BITFIELD`.
-    case fail = "FAIL"
+    public static let fail = Self(word: "FAIL")
   }
 
   /// Arguments that `BITFIELD` takes together: `encoding offset value`.
@@ -113,15 +115,20 @@ public enum BITFIELD {
   }
 
   /// A choice between these options of `BITFIELD`: `SET encoding offset value | INCRBY encoding offset increment`.
-  public enum WriteOperation: KeyspaceRequestPart, Hashable, Sendable {
+  public struct WriteOperation: KeyspaceRequestPart, Hashable, Sendable {
+    private enum Choice: Hashable {
+      case setBlock(SetBlock)
+      case incrbyBlock(IncrbyBlock)
+    }
+    private let choice: Choice
     /// Writes an integer, and returns its old value. This is `SET encoding offset value` in the syntax of `BITFIELD`.
-    case setBlock(SetBlock)
+    public static func setBlock(_ value: SetBlock) -> Self { Self(choice: .setBlock(value)) }
     /// Adds to an integer, and returns its new value. This is `INCRBY encoding offset increment` in the syntax of
     /// `BITFIELD`.
-    case incrbyBlock(IncrbyBlock)
+    public static func incrbyBlock(_ value: IncrbyBlock) -> Self { Self(choice: .incrbyBlock(value)) }
 
     package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
-      switch self {
+      switch choice {
       case .setBlock(let value): request.part(value, after: "SET")
       case .incrbyBlock(let value): request.part(value, after: "INCRBY")
       }
@@ -150,15 +157,20 @@ public enum BITFIELD {
 
   /// A choice between these options of `BITFIELD`: `GET encoding offset | [OVERFLOW <WRAP | SAT | FAIL>] <SET encoding
   /// offset value | INCRBY encoding offset increment>`.
-  public enum Operation: KeyspaceRequestPart, Hashable, Sendable {
+  public struct Operation: KeyspaceRequestPart, Hashable, Sendable {
+    private enum Choice: Hashable {
+      case getBlock(GetBlock)
+      case write(Write)
+    }
+    private let choice: Choice
     /// Reads an integer. This is `GET encoding offset` in the syntax of `BITFIELD`.
-    case getBlock(GetBlock)
+    public static func getBlock(_ value: GetBlock) -> Self { Self(choice: .getBlock(value)) }
     /// Writes an integer, or adds to it. This is `[OVERFLOW <WRAP | SAT | FAIL>] <SET encoding offset value | INCRBY
     /// encoding offset increment>` in the syntax of `BITFIELD`.
-    case write(Write)
+    public static func write(_ value: Write) -> Self { Self(choice: .write(value)) }
 
     package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
-      switch self {
+      switch choice {
       case .getBlock(let value): request.part(value, after: "GET")
       case .write(let value): request.part(value)
       }
@@ -188,27 +200,38 @@ public enum BITFIELDRO {
 
 /// The types of the options that the command `BITOP` takes.
 public enum BITOP {
-  /// A choice between these options of `BITOP`: `AND | OR | XOR | NOT`.
-  public enum Operation: String, KeyspaceRequestWord, Hashable, Sendable {
+  /// A choice between these options of `BITOP`: `AND | OR | XOR | NOT | DIFF | DIFF1 | ANDOR | ONE`.
+  public struct Operation: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Sets the bits that are set in all sources. This is `AND` in the syntax of `BITOP`.
-    case and = "AND"
+    public static let and = Self(word: "AND")
     /// Sets the bits that are set in any source. This is `OR` in the syntax of `BITOP`.
-    case or = "OR"
+    public static let or = Self(word: "OR")
     /// Sets the bits that are set in an odd number of sources. This is `XOR` in the syntax of `BITOP`.
-    case xor = "XOR"
+    public static let xor = Self(word: "XOR")
     /// Inverts the bits of a single source. This is `NOT` in the syntax of `BITOP`.
-    case not = "NOT"
+    public static let not = Self(word: "NOT")
+    /// Sets the bits that are set in the first source, and in no other. This is `DIFF` in the syntax of `BITOP`.
+    public static let diff = Self(word: "DIFF")
+    /// Sets the bits that are set in another source, but not in the first. This is `DIFF1` in the syntax of `BITOP`.
+    public static let diff1 = Self(word: "DIFF1")
+    /// Sets the bits that are set in the first source, and in at least one other. This is `ANDOR` in the syntax of
+    /// `BITOP`.
+    public static let andor = Self(word: "ANDOR")
+    /// Sets the bits that are set in exactly one source. This is `ONE` in the syntax of `BITOP`.
+    public static let one = Self(word: "ONE")
   }
 }
 
 /// The types of the options that the command `BITPOS` takes.
 public enum BITPOS {
   /// A choice between these options of `BITPOS`: `BYTE | BIT`.
-  public enum Unit: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Unit: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Measures the range in bytes. This is `BYTE` in the syntax of `BITPOS`.
-    case byte = "BYTE"
+    public static let byte = Self(word: "BYTE")
     /// Measures the range in bits. This is `BIT` in the syntax of `BITPOS`.
-    case bit = "BIT"
+    public static let bit = Self(word: "BIT")
   }
 
   /// Arguments that `BITPOS` takes together: `end [BYTE | BIT]`.
@@ -292,7 +315,7 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// This is the command `BITOP`, available since Redis 2.6.0. Complexity: O(N) in the bytes of the longest string.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func bitop(
+  @discardableResult public func bitop(
     operation: BITOP.Operation, destkey: some KeyspaceBytes, keys: [some KeyspaceBytes]
   ) throws(TernError) -> Int { try run(.bitop(operation: operation, destkey: destkey, keys: keys)) }
 
@@ -305,64 +328,31 @@ extension KeyspaceWriting where Self: ~Copyable {
   }
 }
 
-extension Leader {
-  /// Counts the bits that are set in a string, or in a part of it. This is the command `BITCOUNT`.
-  public func bitcount(_ key: some KeyspaceBytes, range: BITCOUNT.Range? = nil) async throws -> Int {
-    try await run(.bitcount(key, range: range))
-  }
-  /// Reads and writes integers of any width inside a string. This is the command `BITFIELD`.
-  @discardableResult public func bitfield(_ key: some KeyspaceBytes, operations: [BITFIELD.Operation] = []) async throws
-    -> [Int?]
-  { try await run(.bitfield(key, operations: operations)) }
-  /// Reads integers of any width inside a string. This is the command `BITFIELD_RO`.
-  public func bitfieldRo(_ key: some KeyspaceBytes, getBlocks: [BITFIELDRO.GetBlock] = []) async throws -> [Int] {
-    try await run(.bitfieldRo(key, getBlocks: getBlocks))
-  }
-  /// Joins strings bit by bit and keeps the result. This is the command `BITOP`.
-  @_disfavoredOverload @discardableResult public func bitop(
-    operation: BITOP.Operation, destkey: some KeyspaceBytes, keys: [some KeyspaceBytes]
-  ) async throws -> Int { try await run(.bitop(operation: operation, destkey: destkey, keys: keys)) }
-  /// Finds the first bit that is set, or clear. This is the command `BITPOS`.
-  public func bitpos(_ key: some KeyspaceBytes, bit: Int, range: BITPOS.Range? = nil) async throws -> Int {
-    try await run(.bitpos(key, bit: bit, range: range))
-  }
-  /// Returns one bit of a string. This is the command `GETBIT`.
-  public func getbit(_ key: some KeyspaceBytes, offset: Int) async throws -> Int {
-    try await run(.getbit(key, offset: offset))
-  }
-  /// Sets or clears one bit of a string, and returns what it was. This is the command `SETBIT`.
-  @discardableResult public func setbit(_ key: some KeyspaceBytes, offset: Int, value: Int) async throws -> Int {
-    try await run(.setbit(key, offset: offset, value: value))
-  }
-}
-
 extension KeyspaceCommand {
   /// Counts the bits that are set in a string, or in a part of it. This is the command `BITCOUNT`.
-  @_disfavoredOverload public static func bitcount(_ key: some KeyspaceBytes, range: BITCOUNT.Range? = nil) -> Self
-  where Value == Int { Self(.init("BITCOUNT").value(key).part(range)) { try $0.asInteger() } }
-  /// Reads and writes integers of any width inside a string. This is the command `BITFIELD`.
-  @_disfavoredOverload public static func bitfield(_ key: some KeyspaceBytes, operations: [BITFIELD.Operation] = [])
-    -> Self where Value == [Int?]
-  { Self(.init("BITFIELD").value(key).parts(operations)) { try $0.asOptionalIntegerArray() } }
-  /// Reads integers of any width inside a string. This is the command `BITFIELD_RO`.
-  @_disfavoredOverload public static func bitfieldRo(_ key: some KeyspaceBytes, getBlocks: [BITFIELDRO.GetBlock] = [])
-    -> Self where Value == [Int]
-  { Self(.init("BITFIELD_RO").value(key).parts(getBlocks, eachAfter: "GET")) { try $0.asIntegerArray() } }
-  /// Joins strings bit by bit and keeps the result. This is the command `BITOP`.
-  @_disfavoredOverload public static func bitop(
-    operation: BITOP.Operation, destkey: some KeyspaceBytes, keys: [some KeyspaceBytes]
-  ) -> Self where Value == Int {
-    Self(.init("BITOP").part(operation).value(destkey).values(keys)) { try $0.asInteger() }
+  public static func bitcount(_ key: some KeyspaceBytes, range: BITCOUNT.Range? = nil) -> Self where Value == Int {
+    Self(.init("BITCOUNT").value(key).part(range)) { try $0.asInteger() }
   }
+  /// Reads and writes integers of any width inside a string. This is the command `BITFIELD`.
+  public static func bitfield(_ key: some KeyspaceBytes, operations: [BITFIELD.Operation] = []) -> Self
+  where Value == [Int?] { Self(.init("BITFIELD").value(key).parts(operations)) { try $0.asOptionalIntegerArray() } }
+  /// Reads integers of any width inside a string. This is the command `BITFIELD_RO`.
+  public static func bitfieldRo(_ key: some KeyspaceBytes, getBlocks: [BITFIELDRO.GetBlock] = []) -> Self
+  where Value == [Int] {
+    Self(.init("BITFIELD_RO").value(key).parts(getBlocks, eachAfter: "GET")) { try $0.asIntegerArray() }
+  }
+  /// Joins strings bit by bit and keeps the result. This is the command `BITOP`.
+  public static func bitop(operation: BITOP.Operation, destkey: some KeyspaceBytes, keys: [some KeyspaceBytes]) -> Self
+  where Value == Int { Self(.init("BITOP").part(operation).value(destkey).values(keys)) { try $0.asInteger() } }
   /// Finds the first bit that is set, or clear. This is the command `BITPOS`.
-  @_disfavoredOverload public static func bitpos(_ key: some KeyspaceBytes, bit: Int, range: BITPOS.Range? = nil)
-    -> Self where Value == Int
-  { Self(.init("BITPOS").value(key).value(bit).part(range)) { try $0.asInteger() } }
+  public static func bitpos(_ key: some KeyspaceBytes, bit: Int, range: BITPOS.Range? = nil) -> Self
+  where Value == Int { Self(.init("BITPOS").value(key).value(bit).part(range)) { try $0.asInteger() } }
   /// Returns one bit of a string. This is the command `GETBIT`.
-  @_disfavoredOverload public static func getbit(_ key: some KeyspaceBytes, offset: Int) -> Self where Value == Int {
+  public static func getbit(_ key: some KeyspaceBytes, offset: Int) -> Self where Value == Int {
     Self(.init("GETBIT").value(key).value(offset)) { try $0.asInteger() }
   }
   /// Sets or clears one bit of a string, and returns what it was. This is the command `SETBIT`.
-  @_disfavoredOverload public static func setbit(_ key: some KeyspaceBytes, offset: Int, value: Int) -> Self
-  where Value == Int { Self(.init("SETBIT").value(key).value(offset).value(value)) { try $0.asInteger() } }
+  public static func setbit(_ key: some KeyspaceBytes, offset: Int, value: Int) -> Self where Value == Int {
+    Self(.init("SETBIT").value(key).value(offset).value(value)) { try $0.asInteger() }
+  }
 }

@@ -99,77 +99,27 @@ extension KeyspaceWriting where Self: ~Copyable {
   }
 }
 
-extension Leader {
-  /// Adds an item to a Bloom filter, which is created if needed. This is the command `BF.ADD`.
-  @discardableResult public func bfAdd(_ key: some KeyspaceBytes, item: some KeyspaceBytes) async throws -> Bool {
-    try await run(.bfAdd(key, item: item))
-  }
-  /// Counts the items that a Bloom filter has taken as new. This is the command `BF.CARD`.
-  public func bfCard(_ key: some KeyspaceBytes) async throws -> Int { try await run(.bfCard(key)) }
-  /// Describes the sub-filters of a Bloom filter. This is the command `BF.DEBUG`.
-  public func bfDebug(_ key: some KeyspaceBytes) async throws -> [Bytes] { try await run(.bfDebug(key)) }
-  /// Tells whether an item may have been added to a Bloom filter. This is the command `BF.EXISTS`.
-  public func bfExists(_ key: some KeyspaceBytes, item: some KeyspaceBytes) async throws -> Bool {
-    try await run(.bfExists(key, item: item))
-  }
-  /// Describes a Bloom filter. This is the command `BF.INFO`.
-  public func bfInfo(_ key: some KeyspaceBytes) async throws -> BloomFilterInfo { try await run(.bfInfo(key)) }
-  /// Adds items to a Bloom filter, which is created with these options if needed. This is the command `BF.INSERT`.
-  @discardableResult public func bfInsert(
-    _ key: some KeyspaceBytes, capacity: Int? = nil, error: Double? = nil, expansion: Int? = nil,
-    nocreate: Bool = false, nonscaling: Bool = false, items: [some KeyspaceBytes]
-  ) async throws -> [Bool] {
-    try await run(
-      .bfInsert(
-        key, capacity: capacity, error: error, expansion: expansion, nocreate: nocreate, nonscaling: nonscaling,
-        items: items))
-  }
-  /// Restores a chunk that BF.SCANDUMP has returned. This is the command `BF.LOADCHUNK`.
-  public func bfLoadchunk(_ key: some KeyspaceBytes, iterator: Int, data: some KeyspaceBytes) async throws {
-    try await run(.bfLoadchunk(key, iterator: iterator, data: data))
-  }
-  /// Adds items to a Bloom filter, which is created if needed. This is the command `BF.MADD`.
-  @discardableResult public func bfMadd(_ key: some KeyspaceBytes, items: [some KeyspaceBytes]) async throws -> [Bool] {
-    try await run(.bfMadd(key, items: items))
-  }
-  /// Tells which items may have been added to a Bloom filter. This is the command `BF.MEXISTS`.
-  public func bfMexists(_ key: some KeyspaceBytes, items: [some KeyspaceBytes]) async throws -> [Bool] {
-    try await run(.bfMexists(key, items: items))
-  }
-  /// Creates an empty Bloom filter. This is the command `BF.RESERVE`.
-  public func bfReserve(
-    _ key: some KeyspaceBytes, errorRate: Double, capacity: Int, expansion: Int? = nil, nonscaling: Bool = false
-  ) async throws {
-    try await run(
-      .bfReserve(key, errorRate: errorRate, capacity: capacity, expansion: expansion, nonscaling: nonscaling))
-  }
-  /// Returns the next chunk of a Bloom filter. This is the command `BF.SCANDUMP`.
-  public func bfScandump(_ key: some KeyspaceBytes, iterator: Int) async throws -> BloomFilterChunk? {
-    try await run(.bfScandump(key, iterator: iterator))
-  }
-}
-
 extension KeyspaceCommand {
   /// Adds an item to a Bloom filter, which is created if needed. This is the command `BF.ADD`.
-  @_disfavoredOverload public static func bfAdd(_ key: some KeyspaceBytes, item: some KeyspaceBytes) -> Self
+  public static func bfAdd(_ key: some KeyspaceBytes, item: some KeyspaceBytes) -> Self
   where Value == Bool { Self(.init("BF.ADD").value(key).value(item)) { try $0.asBool() } }
   /// Counts the items that a Bloom filter has taken as new. This is the command `BF.CARD`.
-  @_disfavoredOverload public static func bfCard(_ key: some KeyspaceBytes) -> Self where Value == Int {
+  public static func bfCard(_ key: some KeyspaceBytes) -> Self where Value == Int {
     Self(.init("BF.CARD").value(key)) { try $0.asInteger() }
   }
   /// Describes the sub-filters of a Bloom filter. This is the command `BF.DEBUG`.
-  @_disfavoredOverload public static func bfDebug(_ key: some KeyspaceBytes) -> Self where Value == [Bytes] {
+  public static func bfDebug(_ key: some KeyspaceBytes) -> Self where Value == [Bytes] {
     Self(.init("BF.DEBUG").value(key)) { try $0.asBytesArray() }
   }
   /// Tells whether an item may have been added to a Bloom filter. This is the command `BF.EXISTS`.
-  @_disfavoredOverload public static func bfExists(_ key: some KeyspaceBytes, item: some KeyspaceBytes) -> Self
+  public static func bfExists(_ key: some KeyspaceBytes, item: some KeyspaceBytes) -> Self
   where Value == Bool { Self(.init("BF.EXISTS").value(key).value(item)) { try $0.asBool() } }
   /// Describes a Bloom filter. This is the command `BF.INFO`.
-  @_disfavoredOverload public static func bfInfo(_ key: some KeyspaceBytes) -> Self where Value == BloomFilterInfo {
+  public static func bfInfo(_ key: some KeyspaceBytes) -> Self where Value == BloomFilterInfo {
     Self(.init("BF.INFO").value(key)) { try $0.asBloomFilterInfo() }
   }
   /// Adds items to a Bloom filter, which is created with these options if needed. This is the command `BF.INSERT`.
-  @_disfavoredOverload public static func bfInsert(
+  public static func bfInsert(
     _ key: some KeyspaceBytes, capacity: Int? = nil, error: Double? = nil, expansion: Int? = nil,
     nocreate: Bool = false, nonscaling: Bool = false, items: [some KeyspaceBytes]
   ) -> Self where Value == [Bool] {
@@ -180,17 +130,17 @@ extension KeyspaceCommand {
     ) { try $0.asBoolArray() }
   }
   /// Restores a chunk that BF.SCANDUMP has returned. This is the command `BF.LOADCHUNK`.
-  @_disfavoredOverload public static func bfLoadchunk(
+  public static func bfLoadchunk(
     _ key: some KeyspaceBytes, iterator: Int, data: some KeyspaceBytes
   ) -> Self where Value == Void { Self(.init("BF.LOADCHUNK").value(key).value(iterator).value(data)) { _ in } }
   /// Adds items to a Bloom filter, which is created if needed. This is the command `BF.MADD`.
-  @_disfavoredOverload public static func bfMadd(_ key: some KeyspaceBytes, items: [some KeyspaceBytes]) -> Self
+  public static func bfMadd(_ key: some KeyspaceBytes, items: [some KeyspaceBytes]) -> Self
   where Value == [Bool] { Self(.init("BF.MADD").value(key).values(items)) { try $0.asBoolArray() } }
   /// Tells which items may have been added to a Bloom filter. This is the command `BF.MEXISTS`.
-  @_disfavoredOverload public static func bfMexists(_ key: some KeyspaceBytes, items: [some KeyspaceBytes]) -> Self
+  public static func bfMexists(_ key: some KeyspaceBytes, items: [some KeyspaceBytes]) -> Self
   where Value == [Bool] { Self(.init("BF.MEXISTS").value(key).values(items)) { try $0.asBoolArray() } }
   /// Creates an empty Bloom filter. This is the command `BF.RESERVE`.
-  @_disfavoredOverload public static func bfReserve(
+  public static func bfReserve(
     _ key: some KeyspaceBytes, errorRate: Double, capacity: Int, expansion: Int? = nil, nonscaling: Bool = false
   ) -> Self where Value == Void {
     Self(
@@ -199,7 +149,7 @@ extension KeyspaceCommand {
     ) { _ in }
   }
   /// Returns the next chunk of a Bloom filter. This is the command `BF.SCANDUMP`.
-  @_disfavoredOverload public static func bfScandump(_ key: some KeyspaceBytes, iterator: Int) -> Self
+  public static func bfScandump(_ key: some KeyspaceBytes, iterator: Int) -> Self
   where Value == BloomFilterChunk? {
     Self(.init("BF.SCANDUMP").value(key).value(iterator)) { try $0.asBloomFilterChunk() }
   }

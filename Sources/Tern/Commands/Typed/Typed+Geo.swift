@@ -3,11 +3,12 @@
 /// The types of the options that the command `GEOADD` takes.
 public enum GEOADD {
   /// A choice between these options of `GEOADD`: `NX | XX`.
-  public enum Condition: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Condition: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Only adds new members, and does not update existing members. This is `NX` in the syntax of `GEOADD`.
-    case nx = "NX"
+    public static let nx = Self(word: "NX")
     /// Only updates existing members, and adds no new members. This is `XX` in the syntax of `GEOADD`.
-    case xx = "XX"
+    public static let xx = Self(word: "XX")
   }
 
   /// Arguments that `GEOADD` takes together: `longitude latitude member`.
@@ -33,15 +34,16 @@ public enum GEOADD {
 /// The types of the options that the command `GEODIST` takes.
 public enum GEODIST {
   /// A choice between these options of `GEODIST`: `M | KM | FT | MI`.
-  public enum Unit: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Unit: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Measures distances in metres. This is `M` in the syntax of `GEODIST`.
-    case m = "M"
+    public static let m = Self(word: "M")
     /// Measures distances in kilometres. This is `KM` in the syntax of `GEODIST`.
-    case km = "KM"
+    public static let km = Self(word: "KM")
     /// Measures distances in feet. This is `FT` in the syntax of `GEODIST`.
-    case ft = "FT"
+    public static let ft = Self(word: "FT")
     /// Measures distances in miles. This is `MI` in the syntax of `GEODIST`.
-    case mi = "MI"
+    public static let mi = Self(word: "MI")
   }
 }
 
@@ -64,14 +66,19 @@ public enum GEOSEARCH {
   }
 
   /// A choice between these options of `GEOSEARCH`: `FROMMEMBER member | FROMLONLAT longitude latitude`.
-  public enum From: KeyspaceRequestPart, Hashable, Sendable {
+  public struct From: KeyspaceRequestPart, Hashable, Sendable {
+    private enum Choice: Hashable {
+      case member(Bytes)
+      case fromlonlat(Fromlonlat)
+    }
+    private let choice: Choice
     /// Centres the search on this member. This is `FROMMEMBER member` in the syntax of `GEOSEARCH`.
-    case member(Bytes)
+    public static func member(_ value: Bytes) -> Self { Self(choice: .member(value)) }
     /// Centres the search on this position. This is `FROMLONLAT longitude latitude` in the syntax of `GEOSEARCH`.
-    case fromlonlat(Fromlonlat)
+    public static func fromlonlat(_ value: Fromlonlat) -> Self { Self(choice: .fromlonlat(value)) }
 
     package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
-      switch self {
+      switch choice {
       case .member(let value): request.value(value, after: "FROMMEMBER")
       case .fromlonlat(let value): request.part(value, after: "FROMLONLAT")
       }
@@ -79,15 +86,16 @@ public enum GEOSEARCH {
   }
 
   /// A choice between these options of `GEOSEARCH`: `M | KM | FT | MI`.
-  public enum Unit: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Unit: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Measures distances in metres. This is `M` in the syntax of `GEOSEARCH`.
-    case m = "M"
+    public static let m = Self(word: "M")
     /// Measures distances in kilometres. This is `KM` in the syntax of `GEOSEARCH`.
-    case km = "KM"
+    public static let km = Self(word: "KM")
     /// Measures distances in feet. This is `FT` in the syntax of `GEOSEARCH`.
-    case ft = "FT"
+    public static let ft = Self(word: "FT")
     /// Measures distances in miles. This is `MI` in the syntax of `GEOSEARCH`.
-    case mi = "MI"
+    public static let mi = Self(word: "MI")
   }
 
   /// Arguments that `GEOSEARCH` takes together: `BYRADIUS radius <M | KM | FT | MI>`.
@@ -125,28 +133,68 @@ public enum GEOSEARCH {
     }
   }
 
+  /// Arguments that `GEOSEARCH` takes together: `longitude latitude`.
+  public struct Vertex: KeyspaceRequestPart, Hashable, Sendable {
+    /// The longitude, in degrees east. This is `longitude` in the syntax of `GEOSEARCH`.
+    public var longitude: Double
+    /// The latitude, in degrees north. This is `latitude` in the syntax of `GEOSEARCH`.
+    public var latitude: Double
+    /// Creates the arguments `longitude latitude` of `GEOSEARCH`.
+    public init(longitude: Double, latitude: Double) {
+      self.longitude = longitude
+      self.latitude = latitude
+    }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+      request.value(longitude).value(latitude)
+    }
+  }
+
+  /// Arguments that `GEOSEARCH` takes together: `BYPOLYGON num-vertices longitude latitude …`.
+  public struct Polygon: KeyspaceRequestPart, Hashable, Sendable {
+    /// The option `longitude latitude …` of `GEOSEARCH`.
+    public var vertices: [Vertex]
+    /// Creates the arguments `BYPOLYGON num-vertices longitude latitude …` of `GEOSEARCH`.
+    public init(vertices: [Vertex]) {
+      self.vertices = vertices
+    }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+      request.value(vertices.count, after: "BYPOLYGON").parts(vertices)
+    }
+  }
+
   /// A choice between these options of `GEOSEARCH`: `BYRADIUS radius <M | KM | FT | MI> | BYBOX width height <M | KM |
-  /// FT | MI>`.
-  public enum By: KeyspaceRequestPart, Hashable, Sendable {
+  /// FT | MI> | BYPOLYGON num-vertices longitude latitude …`.
+  public struct By: KeyspaceRequestPart, Hashable, Sendable {
+    private enum Choice: Hashable {
+      case circle(Circle)
+      case box(Box)
+      case polygon(Polygon)
+    }
+    private let choice: Choice
     /// Searches within a circle. This is `BYRADIUS radius <M | KM | FT | MI>` in the syntax of `GEOSEARCH`.
-    case circle(Circle)
+    public static func circle(_ value: Circle) -> Self { Self(choice: .circle(value)) }
     /// Searches within a rectangle. This is `BYBOX width height <M | KM | FT | MI>` in the syntax of `GEOSEARCH`.
-    case box(Box)
+    public static func box(_ value: Box) -> Self { Self(choice: .box(value)) }
+    /// Searches within a polygon. It takes no `from`. This is `BYPOLYGON num-vertices longitude latitude …` in the
+    /// syntax of `GEOSEARCH`.
+    public static func polygon(_ value: Polygon) -> Self { Self(choice: .polygon(value)) }
 
     package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
-      switch self {
+      switch choice {
       case .circle(let value): request.part(value)
       case .box(let value): request.part(value)
+      case .polygon(let value): request.part(value)
       }
     }
   }
 
   /// A choice between these options of `GEOSEARCH`: `ASC | DESC`.
-  public enum Order: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Order: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Sorts the results in ascending order. This is `ASC` in the syntax of `GEOSEARCH`.
-    case asc = "ASC"
+    public static let asc = Self(word: "ASC")
     /// Sorts the results in descending order. This is `DESC` in the syntax of `GEOSEARCH`.
-    case desc = "DESC"
+    public static let desc = Self(word: "DESC")
   }
 
   /// Arguments that `GEOSEARCH` takes together: `COUNT count [ANY]`.
@@ -186,14 +234,19 @@ public enum GEOSEARCHSTORE {
   }
 
   /// A choice between these options of `GEOSEARCHSTORE`: `FROMMEMBER member | FROMLONLAT longitude latitude`.
-  public enum From: KeyspaceRequestPart, Hashable, Sendable {
+  public struct From: KeyspaceRequestPart, Hashable, Sendable {
+    private enum Choice: Hashable {
+      case member(Bytes)
+      case fromlonlat(Fromlonlat)
+    }
+    private let choice: Choice
     /// Centres the search on this member. This is `FROMMEMBER member` in the syntax of `GEOSEARCHSTORE`.
-    case member(Bytes)
+    public static func member(_ value: Bytes) -> Self { Self(choice: .member(value)) }
     /// Centres the search on this position. This is `FROMLONLAT longitude latitude` in the syntax of `GEOSEARCHSTORE`.
-    case fromlonlat(Fromlonlat)
+    public static func fromlonlat(_ value: Fromlonlat) -> Self { Self(choice: .fromlonlat(value)) }
 
     package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
-      switch self {
+      switch choice {
       case .member(let value): request.value(value, after: "FROMMEMBER")
       case .fromlonlat(let value): request.part(value, after: "FROMLONLAT")
       }
@@ -201,15 +254,16 @@ public enum GEOSEARCHSTORE {
   }
 
   /// A choice between these options of `GEOSEARCHSTORE`: `M | KM | FT | MI`.
-  public enum Unit: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Unit: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Measures distances in metres. This is `M` in the syntax of `GEOSEARCHSTORE`.
-    case m = "M"
+    public static let m = Self(word: "M")
     /// Measures distances in kilometres. This is `KM` in the syntax of `GEOSEARCHSTORE`.
-    case km = "KM"
+    public static let km = Self(word: "KM")
     /// Measures distances in feet. This is `FT` in the syntax of `GEOSEARCHSTORE`.
-    case ft = "FT"
+    public static let ft = Self(word: "FT")
     /// Measures distances in miles. This is `MI` in the syntax of `GEOSEARCHSTORE`.
-    case mi = "MI"
+    public static let mi = Self(word: "MI")
   }
 
   /// Arguments that `GEOSEARCHSTORE` takes together: `BYRADIUS radius <M | KM | FT | MI>`.
@@ -247,28 +301,68 @@ public enum GEOSEARCHSTORE {
     }
   }
 
+  /// Arguments that `GEOSEARCHSTORE` takes together: `longitude latitude`.
+  public struct Vertex: KeyspaceRequestPart, Hashable, Sendable {
+    /// The longitude, in degrees east. This is `longitude` in the syntax of `GEOSEARCHSTORE`.
+    public var longitude: Double
+    /// The latitude, in degrees north. This is `latitude` in the syntax of `GEOSEARCHSTORE`.
+    public var latitude: Double
+    /// Creates the arguments `longitude latitude` of `GEOSEARCHSTORE`.
+    public init(longitude: Double, latitude: Double) {
+      self.longitude = longitude
+      self.latitude = latitude
+    }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+      request.value(longitude).value(latitude)
+    }
+  }
+
+  /// Arguments that `GEOSEARCHSTORE` takes together: `BYPOLYGON num-vertices longitude latitude …`.
+  public struct Polygon: KeyspaceRequestPart, Hashable, Sendable {
+    /// The option `longitude latitude …` of `GEOSEARCHSTORE`.
+    public var vertices: [Vertex]
+    /// Creates the arguments `BYPOLYGON num-vertices longitude latitude …` of `GEOSEARCHSTORE`.
+    public init(vertices: [Vertex]) {
+      self.vertices = vertices
+    }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+      request.value(vertices.count, after: "BYPOLYGON").parts(vertices)
+    }
+  }
+
   /// A choice between these options of `GEOSEARCHSTORE`: `BYRADIUS radius <M | KM | FT | MI> | BYBOX width height <M |
-  /// KM | FT | MI>`.
-  public enum By: KeyspaceRequestPart, Hashable, Sendable {
+  /// KM | FT | MI> | BYPOLYGON num-vertices longitude latitude …`.
+  public struct By: KeyspaceRequestPart, Hashable, Sendable {
+    private enum Choice: Hashable {
+      case circle(Circle)
+      case box(Box)
+      case polygon(Polygon)
+    }
+    private let choice: Choice
     /// Searches within a circle. This is `BYRADIUS radius <M | KM | FT | MI>` in the syntax of `GEOSEARCHSTORE`.
-    case circle(Circle)
+    public static func circle(_ value: Circle) -> Self { Self(choice: .circle(value)) }
     /// Searches within a rectangle. This is `BYBOX width height <M | KM | FT | MI>` in the syntax of `GEOSEARCHSTORE`.
-    case box(Box)
+    public static func box(_ value: Box) -> Self { Self(choice: .box(value)) }
+    /// Searches within a polygon. It takes no `from`. This is `BYPOLYGON num-vertices longitude latitude …` in the
+    /// syntax of `GEOSEARCHSTORE`.
+    public static func polygon(_ value: Polygon) -> Self { Self(choice: .polygon(value)) }
 
     package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
-      switch self {
+      switch choice {
       case .circle(let value): request.part(value)
       case .box(let value): request.part(value)
+      case .polygon(let value): request.part(value)
       }
     }
   }
 
   /// A choice between these options of `GEOSEARCHSTORE`: `ASC | DESC`.
-  public enum Order: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Order: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Sorts the results in ascending order. This is `ASC` in the syntax of `GEOSEARCHSTORE`.
-    case asc = "ASC"
+    public static let asc = Self(word: "ASC")
     /// Sorts the results in descending order. This is `DESC` in the syntax of `GEOSEARCHSTORE`.
-    case desc = "DESC"
+    public static let desc = Self(word: "DESC")
   }
 
   /// Arguments that `GEOSEARCHSTORE` takes together: `COUNT count [ANY]`.
@@ -320,7 +414,7 @@ extension KeyspaceReading where Self: ~Copyable {
   /// searched, M found.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   public func geosearch(
-    _ key: some KeyspaceBytes, from: GEOSEARCH.From, by: GEOSEARCH.By, order: GEOSEARCH.Order? = nil,
+    _ key: some KeyspaceBytes, from: GEOSEARCH.From? = nil, by: GEOSEARCH.By, order: GEOSEARCH.Order? = nil,
     countBlock: GEOSEARCH.CountBlock? = nil, withcoord: Bool = false, withdist: Bool = false, withhash: Bool = false
   ) throws(TernError) -> [GeoMatch] {
     try run(
@@ -344,9 +438,10 @@ extension KeyspaceWriting where Self: ~Copyable {
   /// This is the command `GEOSEARCHSTORE`, available since Redis 6.2.0. Complexity: O(N + M log M): N places in the
   /// area searched, M found.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func geosearchstore(
-    destination: some KeyspaceBytes, source: some KeyspaceBytes, from: GEOSEARCHSTORE.From, by: GEOSEARCHSTORE.By,
-    order: GEOSEARCHSTORE.Order? = nil, countBlock: GEOSEARCHSTORE.CountBlock? = nil, storedist: Bool = false
+  @discardableResult public func geosearchstore(
+    destination: some KeyspaceBytes, source: some KeyspaceBytes, from: GEOSEARCHSTORE.From? = nil,
+    by: GEOSEARCHSTORE.By, order: GEOSEARCHSTORE.Order? = nil, countBlock: GEOSEARCHSTORE.CountBlock? = nil,
+    storedist: Bool = false
   ) throws(TernError) -> Int {
     try run(
       .geosearchstore(
@@ -355,69 +450,31 @@ extension KeyspaceWriting where Self: ~Copyable {
   }
 }
 
-extension Leader {
-  /// Adds places to a geo index. This is the command `GEOADD`.
-  @discardableResult public func geoadd(
-    _ key: some KeyspaceBytes, condition: GEOADD.Condition? = nil, change: Bool = false, data: [GEOADD.Data]
-  ) async throws -> Int { try await run(.geoadd(key, condition: condition, change: change, data: data)) }
-  /// Returns how far apart two places are. This is the command `GEODIST`.
-  public func geodist(
-    _ key: some KeyspaceBytes, member1: some KeyspaceBytes, member2: some KeyspaceBytes, unit: GEODIST.Unit? = nil
-  ) async throws -> Double? { try await run(.geodist(key, member1: member1, member2: member2, unit: unit)) }
-  /// Returns the geohashes of places. This is the command `GEOHASH`.
-  public func geohash(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) async throws -> [Bytes?] {
-    try await run(.geohash(key, members: members))
-  }
-  /// Returns the coordinates of places. This is the command `GEOPOS`.
-  public func geopos(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) async throws -> [GeoCoordinates?] {
-    try await run(.geopos(key, members: members))
-  }
-  /// Finds the places inside a circle or a box. This is the command `GEOSEARCH`.
-  public func geosearch(
-    _ key: some KeyspaceBytes, from: GEOSEARCH.From, by: GEOSEARCH.By, order: GEOSEARCH.Order? = nil,
-    countBlock: GEOSEARCH.CountBlock? = nil, withcoord: Bool = false, withdist: Bool = false, withhash: Bool = false
-  ) async throws -> [GeoMatch] {
-    try await run(
-      .geosearch(
-        key, from: from, by: by, order: order, countBlock: countBlock, withcoord: withcoord, withdist: withdist,
-        withhash: withhash))
-  }
-  /// Keeps the places inside a circle or a box. This is the command `GEOSEARCHSTORE`.
-  @_disfavoredOverload @discardableResult public func geosearchstore(
-    destination: some KeyspaceBytes, source: some KeyspaceBytes, from: GEOSEARCHSTORE.From, by: GEOSEARCHSTORE.By,
-    order: GEOSEARCHSTORE.Order? = nil, countBlock: GEOSEARCHSTORE.CountBlock? = nil, storedist: Bool = false
-  ) async throws -> Int {
-    try await run(
-      .geosearchstore(
-        destination: destination, source: source, from: from, by: by, order: order, countBlock: countBlock,
-        storedist: storedist))
-  }
-}
-
 extension KeyspaceCommand {
   /// Adds places to a geo index. This is the command `GEOADD`.
-  @_disfavoredOverload public static func geoadd(
+  public static func geoadd(
     _ key: some KeyspaceBytes, condition: GEOADD.Condition? = nil, change: Bool = false, data: [GEOADD.Data]
   ) -> Self where Value == Int {
     Self(.init("GEOADD").value(key).part(condition).word("CH", if: change).parts(data)) { try $0.asInteger() }
   }
   /// Returns how far apart two places are. This is the command `GEODIST`.
-  @_disfavoredOverload public static func geodist(
+  public static func geodist(
     _ key: some KeyspaceBytes, member1: some KeyspaceBytes, member2: some KeyspaceBytes, unit: GEODIST.Unit? = nil
   ) -> Self where Value == Double? {
     Self(.init("GEODIST").value(key).value(member1).value(member2).part(unit)) { try $0.asOptionalDouble() }
   }
   /// Returns the geohashes of places. This is the command `GEOHASH`.
-  @_disfavoredOverload public static func geohash(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) -> Self
-  where Value == [Bytes?] { Self(.init("GEOHASH").value(key).values(members)) { try $0.asOptionalBytesArray() } }
+  public static func geohash(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) -> Self where Value == [Bytes?] {
+    Self(.init("GEOHASH").value(key).values(members)) { try $0.asOptionalBytesArray() }
+  }
   /// Returns the coordinates of places. This is the command `GEOPOS`.
-  @_disfavoredOverload public static func geopos(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) -> Self
+  public static func geopos(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) -> Self
   where Value == [GeoCoordinates?] {
     Self(.init("GEOPOS").value(key).values(members)) { try $0.asOptionalCoordinatesArray() }
   }
   /// Finds the places inside a circle or a box. This is the command `GEOSEARCH`.
-  @_disfavoredOverload public static func geosearch(
-    _ key: some KeyspaceBytes, from: GEOSEARCH.From, by: GEOSEARCH.By, order: GEOSEARCH.Order? = nil,
+  public static func geosearch(
+    _ key: some KeyspaceBytes, from: GEOSEARCH.From? = nil, by: GEOSEARCH.By, order: GEOSEARCH.Order? = nil,
     countBlock: GEOSEARCH.CountBlock? = nil, withcoord: Bool = false, withdist: Bool = false, withhash: Bool = false
   ) -> Self where Value == [GeoMatch] {
     Self(
@@ -426,9 +483,10 @@ extension KeyspaceCommand {
     ) { try $0.asGeoMatches(hasDistance: withdist, hasHash: withhash, hasCoordinates: withcoord) }
   }
   /// Keeps the places inside a circle or a box. This is the command `GEOSEARCHSTORE`.
-  @_disfavoredOverload public static func geosearchstore(
-    destination: some KeyspaceBytes, source: some KeyspaceBytes, from: GEOSEARCHSTORE.From, by: GEOSEARCHSTORE.By,
-    order: GEOSEARCHSTORE.Order? = nil, countBlock: GEOSEARCHSTORE.CountBlock? = nil, storedist: Bool = false
+  public static func geosearchstore(
+    destination: some KeyspaceBytes, source: some KeyspaceBytes, from: GEOSEARCHSTORE.From? = nil,
+    by: GEOSEARCHSTORE.By, order: GEOSEARCHSTORE.Order? = nil, countBlock: GEOSEARCHSTORE.CountBlock? = nil,
+    storedist: Bool = false
   ) -> Self where Value == Int {
     Self(
       .init("GEOSEARCHSTORE").value(destination).value(source).part(from).part(by).part(order).part(countBlock).word(

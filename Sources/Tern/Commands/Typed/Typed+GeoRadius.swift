@@ -3,15 +3,16 @@
 /// The types of the options that the command `GEORADIUS` takes.
 public enum GEORADIUS {
   /// A choice between these options of `GEORADIUS`: `M | KM | FT | MI`.
-  public enum Unit: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Unit: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Measures distances in metres. This is `M` in the syntax of `GEORADIUS`.
-    case m = "M"
+    public static let m = Self(word: "M")
     /// Measures distances in kilometres. This is `KM` in the syntax of `GEORADIUS`.
-    case km = "KM"
+    public static let km = Self(word: "KM")
     /// Measures distances in feet. This is `FT` in the syntax of `GEORADIUS`.
-    case ft = "FT"
+    public static let ft = Self(word: "FT")
     /// Measures distances in miles. This is `MI` in the syntax of `GEORADIUS`.
-    case mi = "MI"
+    public static let mi = Self(word: "MI")
   }
 
   /// Arguments that `GEORADIUS` takes together: `COUNT count [ANY]`.
@@ -32,23 +33,29 @@ public enum GEORADIUS {
   }
 
   /// A choice between these options of `GEORADIUS`: `ASC | DESC`.
-  public enum Order: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Order: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Sorts the results in ascending order. This is `ASC` in the syntax of `GEORADIUS`.
-    case asc = "ASC"
+    public static let asc = Self(word: "ASC")
     /// Sorts the results in descending order. This is `DESC` in the syntax of `GEORADIUS`.
-    case desc = "DESC"
+    public static let desc = Self(word: "DESC")
   }
 
   /// A choice between these options of `GEORADIUS`: `STORE storekey | STOREDIST storedistkey`.
-  public enum Store: KeyspaceRequestPart, Hashable, Sendable {
+  public struct Store: KeyspaceRequestPart, Hashable, Sendable {
+    private enum Choice: Hashable {
+      case storekey(Bytes)
+      case storedistkey(Bytes)
+    }
+    private let choice: Choice
     /// Stores the members at this key, with their positions. This is `STORE storekey` in the syntax of `GEORADIUS`.
-    case storekey(Bytes)
+    public static func storekey(_ value: Bytes) -> Self { Self(choice: .storekey(value)) }
     /// Stores the members at this key, with their distances as scores. This is `STOREDIST storedistkey` in the syntax
     /// of `GEORADIUS`.
-    case storedistkey(Bytes)
+    public static func storedistkey(_ value: Bytes) -> Self { Self(choice: .storedistkey(value)) }
 
     package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
-      switch self {
+      switch choice {
       case .storekey(let value): request.value(value, after: "STORE")
       case .storedistkey(let value): request.value(value, after: "STOREDIST")
       }
@@ -59,15 +66,16 @@ public enum GEORADIUS {
 /// The types of the options that the command `GEORADIUS_RO` takes.
 public enum GEORADIUSRO {
   /// A choice between these options of `GEORADIUS_RO`: `M | KM | FT | MI`.
-  public enum Unit: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Unit: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Measures distances in metres. This is `M` in the syntax of `GEORADIUS_RO`.
-    case m = "M"
+    public static let m = Self(word: "M")
     /// Measures distances in kilometres. This is `KM` in the syntax of `GEORADIUS_RO`.
-    case km = "KM"
+    public static let km = Self(word: "KM")
     /// Measures distances in feet. This is `FT` in the syntax of `GEORADIUS_RO`.
-    case ft = "FT"
+    public static let ft = Self(word: "FT")
     /// Measures distances in miles. This is `MI` in the syntax of `GEORADIUS_RO`.
-    case mi = "MI"
+    public static let mi = Self(word: "MI")
   }
 
   /// Arguments that `GEORADIUS_RO` takes together: `COUNT count [ANY]`.
@@ -88,26 +96,28 @@ public enum GEORADIUSRO {
   }
 
   /// A choice between these options of `GEORADIUS_RO`: `ASC | DESC`.
-  public enum Order: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Order: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Sorts the results in ascending order. This is `ASC` in the syntax of `GEORADIUS_RO`.
-    case asc = "ASC"
+    public static let asc = Self(word: "ASC")
     /// Sorts the results in descending order. This is `DESC` in the syntax of `GEORADIUS_RO`.
-    case desc = "DESC"
+    public static let desc = Self(word: "DESC")
   }
 }
 
 /// The types of the options that the command `GEORADIUSBYMEMBER` takes.
 public enum GEORADIUSBYMEMBER {
   /// A choice between these options of `GEORADIUSBYMEMBER`: `M | KM | FT | MI`.
-  public enum Unit: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Unit: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Measures distances in metres. This is `M` in the syntax of `GEORADIUSBYMEMBER`.
-    case m = "M"
+    public static let m = Self(word: "M")
     /// Measures distances in kilometres. This is `KM` in the syntax of `GEORADIUSBYMEMBER`.
-    case km = "KM"
+    public static let km = Self(word: "KM")
     /// Measures distances in feet. This is `FT` in the syntax of `GEORADIUSBYMEMBER`.
-    case ft = "FT"
+    public static let ft = Self(word: "FT")
     /// Measures distances in miles. This is `MI` in the syntax of `GEORADIUSBYMEMBER`.
-    case mi = "MI"
+    public static let mi = Self(word: "MI")
   }
 
   /// Arguments that `GEORADIUSBYMEMBER` takes together: `COUNT count [ANY]`.
@@ -128,24 +138,30 @@ public enum GEORADIUSBYMEMBER {
   }
 
   /// A choice between these options of `GEORADIUSBYMEMBER`: `ASC | DESC`.
-  public enum Order: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Order: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Sorts the results in ascending order. This is `ASC` in the syntax of `GEORADIUSBYMEMBER`.
-    case asc = "ASC"
+    public static let asc = Self(word: "ASC")
     /// Sorts the results in descending order. This is `DESC` in the syntax of `GEORADIUSBYMEMBER`.
-    case desc = "DESC"
+    public static let desc = Self(word: "DESC")
   }
 
   /// A choice between these options of `GEORADIUSBYMEMBER`: `STORE storekey | STOREDIST storedistkey`.
-  public enum Store: KeyspaceRequestPart, Hashable, Sendable {
+  public struct Store: KeyspaceRequestPart, Hashable, Sendable {
+    private enum Choice: Hashable {
+      case storekey(Bytes)
+      case storedistkey(Bytes)
+    }
+    private let choice: Choice
     /// Stores the members at this key, with their positions. This is `STORE storekey` in the syntax of
     /// `GEORADIUSBYMEMBER`.
-    case storekey(Bytes)
+    public static func storekey(_ value: Bytes) -> Self { Self(choice: .storekey(value)) }
     /// Stores the members at this key, with their distances as scores. This is `STOREDIST storedistkey` in the syntax
     /// of `GEORADIUSBYMEMBER`.
-    case storedistkey(Bytes)
+    public static func storedistkey(_ value: Bytes) -> Self { Self(choice: .storedistkey(value)) }
 
     package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
-      switch self {
+      switch choice {
       case .storekey(let value): request.value(value, after: "STORE")
       case .storedistkey(let value): request.value(value, after: "STOREDIST")
       }
@@ -156,15 +172,16 @@ public enum GEORADIUSBYMEMBER {
 /// The types of the options that the command `GEORADIUSBYMEMBER_RO` takes.
 public enum GEORADIUSBYMEMBERRO {
   /// A choice between these options of `GEORADIUSBYMEMBER_RO`: `M | KM | FT | MI`.
-  public enum Unit: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Unit: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Measures distances in metres. This is `M` in the syntax of `GEORADIUSBYMEMBER_RO`.
-    case m = "M"
+    public static let m = Self(word: "M")
     /// Measures distances in kilometres. This is `KM` in the syntax of `GEORADIUSBYMEMBER_RO`.
-    case km = "KM"
+    public static let km = Self(word: "KM")
     /// Measures distances in feet. This is `FT` in the syntax of `GEORADIUSBYMEMBER_RO`.
-    case ft = "FT"
+    public static let ft = Self(word: "FT")
     /// Measures distances in miles. This is `MI` in the syntax of `GEORADIUSBYMEMBER_RO`.
-    case mi = "MI"
+    public static let mi = Self(word: "MI")
   }
 
   /// Arguments that `GEORADIUSBYMEMBER_RO` takes together: `COUNT count [ANY]`.
@@ -185,11 +202,12 @@ public enum GEORADIUSBYMEMBERRO {
   }
 
   /// A choice between these options of `GEORADIUSBYMEMBER_RO`: `ASC | DESC`.
-  public enum Order: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Order: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Sorts the results in ascending order. This is `ASC` in the syntax of `GEORADIUSBYMEMBER_RO`.
-    case asc = "ASC"
+    public static let asc = Self(word: "ASC")
     /// Sorts the results in descending order. This is `DESC` in the syntax of `GEORADIUSBYMEMBER_RO`.
-    case desc = "DESC"
+    public static let desc = Self(word: "DESC")
   }
 }
 
@@ -236,7 +254,7 @@ extension KeyspaceWriting where Self: ~Copyable {
   /// searched, M found.
   /// Deprecated since 6.2.0, and replaced by `GEOSEARCH` or `GEOSEARCHSTORE`, `BYRADIUS`.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func georadius(
+  @discardableResult public func georadius(
     _ key: some KeyspaceBytes, longitude: Double, latitude: Double, radius: Double, unit: GEORADIUS.Unit,
     withcoord: Bool = false, withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUS.CountBlock? = nil,
     order: GEORADIUS.Order? = nil, store: GEORADIUS.Store? = nil
@@ -253,7 +271,7 @@ extension KeyspaceWriting where Self: ~Copyable {
   /// area searched, M found.
   /// Deprecated since 6.2.0, and replaced by `GEOSEARCH` or `GEOSEARCHSTORE`, `FROMMEMBER` and `BYRADIUS`.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func georadiusbymember(
+  @discardableResult public func georadiusbymember(
     _ key: some KeyspaceBytes, member: some KeyspaceBytes, radius: Double, unit: GEORADIUSBYMEMBER.Unit,
     withcoord: Bool = false, withdist: Bool = false, withhash: Bool = false,
     countBlock: GEORADIUSBYMEMBER.CountBlock? = nil, order: GEORADIUSBYMEMBER.Order? = nil,
@@ -266,57 +284,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   }
 }
 
-extension Leader {
-  /// Finds the places around a point, and may keep them. This is the command `GEORADIUS`.
-  @_disfavoredOverload @discardableResult public func georadius(
-    _ key: some KeyspaceBytes, longitude: Double, latitude: Double, radius: Double, unit: GEORADIUS.Unit,
-    withcoord: Bool = false, withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUS.CountBlock? = nil,
-    order: GEORADIUS.Order? = nil, store: GEORADIUS.Store? = nil
-  ) async throws -> FoundOrStored<GeoMatch> {
-    try await run(
-      .georadius(
-        key, longitude: longitude, latitude: latitude, radius: radius, unit: unit, withcoord: withcoord,
-        withdist: withdist, withhash: withhash, countBlock: countBlock, order: order, store: store))
-  }
-  /// Finds the places around a point. This is the command `GEORADIUS_RO`.
-  public func georadiusRo(
-    _ key: some KeyspaceBytes, longitude: Double, latitude: Double, radius: Double, unit: GEORADIUSRO.Unit,
-    withcoord: Bool = false, withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUSRO.CountBlock? = nil,
-    order: GEORADIUSRO.Order? = nil
-  ) async throws -> [GeoMatch] {
-    try await run(
-      .georadiusRo(
-        key, longitude: longitude, latitude: latitude, radius: radius, unit: unit, withcoord: withcoord,
-        withdist: withdist, withhash: withhash, countBlock: countBlock, order: order))
-  }
-  /// Finds the places around a place, and may keep them. This is the command `GEORADIUSBYMEMBER`.
-  @_disfavoredOverload @discardableResult public func georadiusbymember(
-    _ key: some KeyspaceBytes, member: some KeyspaceBytes, radius: Double, unit: GEORADIUSBYMEMBER.Unit,
-    withcoord: Bool = false, withdist: Bool = false, withhash: Bool = false,
-    countBlock: GEORADIUSBYMEMBER.CountBlock? = nil, order: GEORADIUSBYMEMBER.Order? = nil,
-    store: GEORADIUSBYMEMBER.Store? = nil
-  ) async throws -> FoundOrStored<GeoMatch> {
-    try await run(
-      .georadiusbymember(
-        key, member: member, radius: radius, unit: unit, withcoord: withcoord, withdist: withdist, withhash: withhash,
-        countBlock: countBlock, order: order, store: store))
-  }
-  /// Finds the places around a place. This is the command `GEORADIUSBYMEMBER_RO`.
-  public func georadiusbymemberRo(
-    _ key: some KeyspaceBytes, member: some KeyspaceBytes, radius: Double, unit: GEORADIUSBYMEMBERRO.Unit,
-    withcoord: Bool = false, withdist: Bool = false, withhash: Bool = false,
-    countBlock: GEORADIUSBYMEMBERRO.CountBlock? = nil, order: GEORADIUSBYMEMBERRO.Order? = nil
-  ) async throws -> [GeoMatch] {
-    try await run(
-      .georadiusbymemberRo(
-        key, member: member, radius: radius, unit: unit, withcoord: withcoord, withdist: withdist, withhash: withhash,
-        countBlock: countBlock, order: order))
-  }
-}
-
 extension KeyspaceCommand {
   /// Finds the places around a point, and may keep them. This is the command `GEORADIUS`.
-  @_disfavoredOverload public static func georadius(
+  public static func georadius(
     _ key: some KeyspaceBytes, longitude: Double, latitude: Double, radius: Double, unit: GEORADIUS.Unit,
     withcoord: Bool = false, withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUS.CountBlock? = nil,
     order: GEORADIUS.Order? = nil, store: GEORADIUS.Store? = nil
@@ -328,7 +298,7 @@ extension KeyspaceCommand {
     ) { try $0.asStoredGeoMatches(hasDistance: withdist, hasHash: withhash, hasCoordinates: withcoord) }
   }
   /// Finds the places around a point. This is the command `GEORADIUS_RO`.
-  @_disfavoredOverload public static func georadiusRo(
+  public static func georadiusRo(
     _ key: some KeyspaceBytes, longitude: Double, latitude: Double, radius: Double, unit: GEORADIUSRO.Unit,
     withcoord: Bool = false, withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUSRO.CountBlock? = nil,
     order: GEORADIUSRO.Order? = nil
@@ -340,7 +310,7 @@ extension KeyspaceCommand {
     ) { try $0.asGeoMatches(hasDistance: withdist, hasHash: withhash, hasCoordinates: withcoord) }
   }
   /// Finds the places around a place, and may keep them. This is the command `GEORADIUSBYMEMBER`.
-  @_disfavoredOverload public static func georadiusbymember(
+  public static func georadiusbymember(
     _ key: some KeyspaceBytes, member: some KeyspaceBytes, radius: Double, unit: GEORADIUSBYMEMBER.Unit,
     withcoord: Bool = false, withdist: Bool = false, withhash: Bool = false,
     countBlock: GEORADIUSBYMEMBER.CountBlock? = nil, order: GEORADIUSBYMEMBER.Order? = nil,
@@ -352,7 +322,7 @@ extension KeyspaceCommand {
     ) { try $0.asStoredGeoMatches(hasDistance: withdist, hasHash: withhash, hasCoordinates: withcoord) }
   }
   /// Finds the places around a place. This is the command `GEORADIUSBYMEMBER_RO`.
-  @_disfavoredOverload public static func georadiusbymemberRo(
+  public static func georadiusbymemberRo(
     _ key: some KeyspaceBytes, member: some KeyspaceBytes, radius: Double, unit: GEORADIUSBYMEMBERRO.Unit,
     withcoord: Bool = false, withdist: Bool = false, withhash: Bool = false,
     countBlock: GEORADIUSBYMEMBERRO.CountBlock? = nil, order: GEORADIUSBYMEMBERRO.Order? = nil

@@ -9,68 +9,72 @@
 /// The types of the options that the command `HEXPIRE` takes.
 public enum HEXPIRE {
   /// A choice between these options of `HEXPIRE`: `NX | XX | GT | LT`.
-  public enum Condition: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Condition: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Sets the expiry only if there is none yet. This is `NX` in the syntax of `HEXPIRE`.
-    case nx = "NX"
+    public static let nx = Self(word: "NX")
     /// Sets the expiry only if there already is an expiry. This is `XX` in the syntax of `HEXPIRE`.
-    case xx = "XX"
+    public static let xx = Self(word: "XX")
     /// Sets the expiry only if it is later than the current expiry. No expiry counts as the latest. This is `GT` in the
     /// syntax of `HEXPIRE`.
-    case gt = "GT"
+    public static let gt = Self(word: "GT")
     /// Sets the expiry only if it is earlier than the current expiry. No expiry counts as the latest. This is `LT` in
     /// the syntax of `HEXPIRE`.
-    case lt = "LT"
+    public static let lt = Self(word: "LT")
   }
 }
 
 /// The types of the options that the command `HEXPIREAT` takes.
 public enum HEXPIREAT {
   /// A choice between these options of `HEXPIREAT`: `NX | XX | GT | LT`.
-  public enum Condition: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Condition: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Sets the expiry only if there is none yet. This is `NX` in the syntax of `HEXPIREAT`.
-    case nx = "NX"
+    public static let nx = Self(word: "NX")
     /// Sets the expiry only if there already is an expiry. This is `XX` in the syntax of `HEXPIREAT`.
-    case xx = "XX"
+    public static let xx = Self(word: "XX")
     /// Sets the expiry only if it is later than the current expiry. No expiry counts as the latest. This is `GT` in the
     /// syntax of `HEXPIREAT`.
-    case gt = "GT"
+    public static let gt = Self(word: "GT")
     /// Sets the expiry only if it is earlier than the current expiry. No expiry counts as the latest. This is `LT` in
     /// the syntax of `HEXPIREAT`.
-    case lt = "LT"
+    public static let lt = Self(word: "LT")
   }
 }
 
 /// The types of the options that the command `HPEXPIRE` takes.
 public enum HPEXPIRE {
   /// A choice between these options of `HPEXPIRE`: `NX | XX | GT | LT`.
-  public enum Condition: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Condition: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Sets the expiry only if there is none yet. This is `NX` in the syntax of `HPEXPIRE`.
-    case nx = "NX"
+    public static let nx = Self(word: "NX")
     /// Sets the expiry only if there already is an expiry. This is `XX` in the syntax of `HPEXPIRE`.
-    case xx = "XX"
+    public static let xx = Self(word: "XX")
     /// Sets the expiry only if it is later than the current expiry. No expiry counts as the latest. This is `GT` in the
     /// syntax of `HPEXPIRE`.
-    case gt = "GT"
+    public static let gt = Self(word: "GT")
     /// Sets the expiry only if it is earlier than the current expiry. No expiry counts as the latest. This is `LT` in
     /// the syntax of `HPEXPIRE`.
-    case lt = "LT"
+    public static let lt = Self(word: "LT")
   }
 }
 
 /// The types of the options that the command `HPEXPIREAT` takes.
 public enum HPEXPIREAT {
   /// A choice between these options of `HPEXPIREAT`: `NX | XX | GT | LT`.
-  public enum Condition: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Condition: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Sets the expiry only if there is none yet. This is `NX` in the syntax of `HPEXPIREAT`.
-    case nx = "NX"
+    public static let nx = Self(word: "NX")
     /// Sets the expiry only if there already is an expiry. This is `XX` in the syntax of `HPEXPIREAT`.
-    case xx = "XX"
+    public static let xx = Self(word: "XX")
     /// Sets the expiry only if it is later than the current expiry. No expiry counts as the latest. This is `GT` in the
     /// syntax of `HPEXPIREAT`.
-    case gt = "GT"
+    public static let gt = Self(word: "GT")
     /// Sets the expiry only if it is earlier than the current expiry. No expiry counts as the latest. This is `LT` in
     /// the syntax of `HPEXPIREAT`.
-    case lt = "LT"
+    public static let lt = Self(word: "LT")
   }
 }
 
@@ -158,62 +162,16 @@ extension KeyspaceWriting where Self: ~Copyable {
   }
 }
 
-extension Leader {
-  /// Lets fields of a hash expire after some seconds. This is the command `HEXPIRE`.
-  @discardableResult public func hexpire(
-    _ key: some KeyspaceBytes, seconds: Int, condition: HEXPIRE.Condition? = nil, fields: [some KeyspaceBytes]
-  ) async throws -> [Int] { try await run(.hexpire(key, seconds: seconds, condition: condition, fields: fields)) }
-  /// Lets fields of a hash expire at a time in seconds. This is the command `HEXPIREAT`.
-  @discardableResult public func hexpireat(
-    _ key: some KeyspaceBytes, unixTimeSeconds: Date, condition: HEXPIREAT.Condition? = nil,
-    fields: [some KeyspaceBytes]
-  ) async throws -> [Int] {
-    try await run(.hexpireat(key, unixTimeSeconds: unixTimeSeconds, condition: condition, fields: fields))
-  }
-  /// Returns when fields of a hash expire, in seconds. This is the command `HEXPIRETIME`.
-  public func hexpiretime(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) async throws -> [Int] {
-    try await run(.hexpiretime(key, fields: fields))
-  }
-  /// Removes the expiry of fields of a hash. This is the command `HPERSIST`.
-  @discardableResult public func hpersist(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) async throws -> [Int]
-  { try await run(.hpersist(key, fields: fields)) }
-  /// Lets fields of a hash expire after some milliseconds. This is the command `HPEXPIRE`.
-  @discardableResult public func hpexpire(
-    _ key: some KeyspaceBytes, milliseconds: Int, condition: HPEXPIRE.Condition? = nil, fields: [some KeyspaceBytes]
-  ) async throws -> [Int] {
-    try await run(.hpexpire(key, milliseconds: milliseconds, condition: condition, fields: fields))
-  }
-  /// Lets fields of a hash expire at a time in milliseconds. This is the command `HPEXPIREAT`.
-  @discardableResult public func hpexpireat(
-    _ key: some KeyspaceBytes, unixTimeMilliseconds: Date, condition: HPEXPIREAT.Condition? = nil,
-    fields: [some KeyspaceBytes]
-  ) async throws -> [Int] {
-    try await run(.hpexpireat(key, unixTimeMilliseconds: unixTimeMilliseconds, condition: condition, fields: fields))
-  }
-  /// Returns when fields of a hash expire, in milliseconds. This is the command `HPEXPIRETIME`.
-  public func hpexpiretime(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) async throws -> [Int] {
-    try await run(.hpexpiretime(key, fields: fields))
-  }
-  /// Returns the milliseconds until fields of a hash expire. This is the command `HPTTL`.
-  public func hpttl(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) async throws -> [Int] {
-    try await run(.hpttl(key, fields: fields))
-  }
-  /// Returns the seconds until fields of a hash expire. This is the command `HTTL`.
-  public func httl(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) async throws -> [Int] {
-    try await run(.httl(key, fields: fields))
-  }
-}
-
 extension KeyspaceCommand {
   /// Lets fields of a hash expire after some seconds. This is the command `HEXPIRE`.
-  @_disfavoredOverload public static func hexpire(
+  public static func hexpire(
     _ key: some KeyspaceBytes, seconds: Int, condition: HEXPIRE.Condition? = nil, fields: [some KeyspaceBytes]
   ) -> Self where Value == [Int] {
     Self(.init("HEXPIRE").value(key).value(seconds).part(condition).value(fields.count, after: "FIELDS").values(fields))
     { try $0.asIntegerArray() }
   }
   /// Lets fields of a hash expire at a time in seconds. This is the command `HEXPIREAT`.
-  @_disfavoredOverload public static func hexpireat(
+  public static func hexpireat(
     _ key: some KeyspaceBytes, unixTimeSeconds: Date, condition: HEXPIREAT.Condition? = nil,
     fields: [some KeyspaceBytes]
   ) -> Self where Value == [Int] {
@@ -224,19 +182,17 @@ extension KeyspaceCommand {
     ) { try $0.asIntegerArray() }
   }
   /// Returns when fields of a hash expire, in seconds. This is the command `HEXPIRETIME`.
-  @_disfavoredOverload public static func hexpiretime(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) -> Self
-  where Value == [Int] {
+  public static func hexpiretime(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) -> Self where Value == [Int] {
     Self(.init("HEXPIRETIME").value(key).value(fields.count, after: "FIELDS").values(fields)) {
       try $0.asIntegerArray()
     }
   }
   /// Removes the expiry of fields of a hash. This is the command `HPERSIST`.
-  @_disfavoredOverload public static func hpersist(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) -> Self
-  where Value == [Int] {
+  public static func hpersist(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) -> Self where Value == [Int] {
     Self(.init("HPERSIST").value(key).value(fields.count, after: "FIELDS").values(fields)) { try $0.asIntegerArray() }
   }
   /// Lets fields of a hash expire after some milliseconds. This is the command `HPEXPIRE`.
-  @_disfavoredOverload public static func hpexpire(
+  public static func hpexpire(
     _ key: some KeyspaceBytes, milliseconds: Int, condition: HPEXPIRE.Condition? = nil, fields: [some KeyspaceBytes]
   ) -> Self where Value == [Int] {
     Self(
@@ -245,7 +201,7 @@ extension KeyspaceCommand {
     ) { try $0.asIntegerArray() }
   }
   /// Lets fields of a hash expire at a time in milliseconds. This is the command `HPEXPIREAT`.
-  @_disfavoredOverload public static func hpexpireat(
+  public static func hpexpireat(
     _ key: some KeyspaceBytes, unixTimeMilliseconds: Date, condition: HPEXPIREAT.Condition? = nil,
     fields: [some KeyspaceBytes]
   ) -> Self where Value == [Int] {
@@ -256,20 +212,18 @@ extension KeyspaceCommand {
     ) { try $0.asIntegerArray() }
   }
   /// Returns when fields of a hash expire, in milliseconds. This is the command `HPEXPIRETIME`.
-  @_disfavoredOverload public static func hpexpiretime(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) -> Self
+  public static func hpexpiretime(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) -> Self
   where Value == [Int] {
     Self(.init("HPEXPIRETIME").value(key).value(fields.count, after: "FIELDS").values(fields)) {
       try $0.asIntegerArray()
     }
   }
   /// Returns the milliseconds until fields of a hash expire. This is the command `HPTTL`.
-  @_disfavoredOverload public static func hpttl(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) -> Self
-  where Value == [Int] {
+  public static func hpttl(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) -> Self where Value == [Int] {
     Self(.init("HPTTL").value(key).value(fields.count, after: "FIELDS").values(fields)) { try $0.asIntegerArray() }
   }
   /// Returns the seconds until fields of a hash expire. This is the command `HTTL`.
-  @_disfavoredOverload public static func httl(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) -> Self
-  where Value == [Int] {
+  public static func httl(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) -> Self where Value == [Int] {
     Self(.init("HTTL").value(key).value(fields.count, after: "FIELDS").values(fields)) { try $0.asIntegerArray() }
   }
 }

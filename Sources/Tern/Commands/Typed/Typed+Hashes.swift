@@ -10,21 +10,29 @@
 public enum HGETEX {
   /// A choice between these options of `HGETEX`: `EX seconds | PX milliseconds | EXAT unix-time-seconds | PXAT
   /// unix-time-milliseconds | PERSIST`.
-  public enum Expiration: KeyspaceRequestPart, Hashable, Sendable {
+  public struct Expiration: KeyspaceRequestPart, Hashable, Sendable {
+    private enum Choice: Hashable {
+      case seconds(Int)
+      case milliseconds(Int)
+      case unixTimeSeconds(Date)
+      case unixTimeMilliseconds(Date)
+      case persist
+    }
+    private let choice: Choice
     /// Sets an expiry this many seconds from now. This is `EX seconds` in the syntax of `HGETEX`.
-    case seconds(Int)
+    public static func seconds(_ value: Int) -> Self { Self(choice: .seconds(value)) }
     /// Sets an expiry this many milliseconds from now. This is `PX milliseconds` in the syntax of `HGETEX`.
-    case milliseconds(Int)
+    public static func milliseconds(_ value: Int) -> Self { Self(choice: .milliseconds(value)) }
     /// Sets an expiry at this time, in whole seconds. This is `EXAT unix-time-seconds` in the syntax of `HGETEX`.
-    case unixTimeSeconds(Date)
+    public static func unixTimeSeconds(_ value: Date) -> Self { Self(choice: .unixTimeSeconds(value)) }
     /// Sets an expiry at this time, in whole milliseconds. This is `PXAT unix-time-milliseconds` in the syntax of
     /// `HGETEX`.
-    case unixTimeMilliseconds(Date)
+    public static func unixTimeMilliseconds(_ value: Date) -> Self { Self(choice: .unixTimeMilliseconds(value)) }
     /// Removes the existing expiry. This is `PERSIST` in the syntax of `HGETEX`.
-    case persist
+    public static let persist = Self(choice: .persist)
 
     package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
-      switch self {
+      switch choice {
       case .seconds(let value): request.value(value, after: "EX")
       case .milliseconds(let value): request.value(value, after: "PX")
       case .unixTimeSeconds(let value): request.time(value, after: "EXAT", inMilliseconds: false)
@@ -91,31 +99,49 @@ public enum HSET {
 
 /// The types of the options that the command `HSETEX` takes.
 public enum HSETEX {
+  /// A choice between these options of `HSETEX`: `NX | XX`.
+  public struct KeyCondition: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
+    /// Writes only if the key does not exist. This is `NX` in the syntax of `HSETEX`.
+    public static let nx = Self(word: "NX")
+    /// Writes only if the key exists. This is `XX` in the syntax of `HSETEX`.
+    public static let xx = Self(word: "XX")
+  }
+
   /// A choice between these options of `HSETEX`: `FNX | FXX`.
-  public enum FieldsCondition: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct FieldsCondition: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Writes only if none of the fields exists. This is `FNX` in the syntax of `HSETEX`.
-    case fnx = "FNX"
+    public static let fnx = Self(word: "FNX")
     /// Writes only if all of the fields exist. This is `FXX` in the syntax of `HSETEX`.
-    case fxx = "FXX"
+    public static let fxx = Self(word: "FXX")
   }
 
   /// A choice between these options of `HSETEX`: `EX seconds | PX milliseconds | EXAT unix-time-seconds | PXAT
   /// unix-time-milliseconds | KEEPTTL`.
-  public enum Expiration: KeyspaceRequestPart, Hashable, Sendable {
+  public struct Expiration: KeyspaceRequestPart, Hashable, Sendable {
+    private enum Choice: Hashable {
+      case seconds(Int)
+      case milliseconds(Int)
+      case unixTimeSeconds(Date)
+      case unixTimeMilliseconds(Date)
+      case keepttl
+    }
+    private let choice: Choice
     /// Sets an expiry this many seconds from now. This is `EX seconds` in the syntax of `HSETEX`.
-    case seconds(Int)
+    public static func seconds(_ value: Int) -> Self { Self(choice: .seconds(value)) }
     /// Sets an expiry this many milliseconds from now. This is `PX milliseconds` in the syntax of `HSETEX`.
-    case milliseconds(Int)
+    public static func milliseconds(_ value: Int) -> Self { Self(choice: .milliseconds(value)) }
     /// Sets an expiry at this time, in whole seconds. This is `EXAT unix-time-seconds` in the syntax of `HSETEX`.
-    case unixTimeSeconds(Date)
+    public static func unixTimeSeconds(_ value: Date) -> Self { Self(choice: .unixTimeSeconds(value)) }
     /// Sets an expiry at this time, in whole milliseconds. This is `PXAT unix-time-milliseconds` in the syntax of
     /// `HSETEX`.
-    case unixTimeMilliseconds(Date)
+    public static func unixTimeMilliseconds(_ value: Date) -> Self { Self(choice: .unixTimeMilliseconds(value)) }
     /// Keeps the existing expiry. This is `KEEPTTL` in the syntax of `HSETEX`.
-    case keepttl
+    public static let keepttl = Self(choice: .keepttl)
 
     package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
-      switch self {
+      switch choice {
       case .seconds(let value): request.value(value, after: "EX")
       case .milliseconds(let value): request.value(value, after: "PX")
       case .unixTimeSeconds(let value): request.time(value, after: "EXAT", inMilliseconds: false)
@@ -277,10 +303,13 @@ extension KeyspaceWriting where Self: ~Copyable {
   /// This is the command `HSETEX`, available since Redis 8.0.0. Complexity: O(N) in the fields given.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func hsetex(
-    _ key: some KeyspaceBytes, fieldsCondition: HSETEX.FieldsCondition? = nil, expiration: HSETEX.Expiration? = nil,
-    fieldsData: [HSETEX.FieldsData]
+    _ key: some KeyspaceBytes, keyCondition: HSETEX.KeyCondition? = nil, fieldsCondition: HSETEX.FieldsCondition? = nil,
+    expiration: HSETEX.Expiration? = nil, fieldsData: [HSETEX.FieldsData]
   ) throws(TernError) -> Int {
-    try run(.hsetex(key, fieldsCondition: fieldsCondition, expiration: expiration, fieldsData: fieldsData))
+    try run(
+      .hsetex(
+        key, keyCondition: keyCondition, fieldsCondition: fieldsCondition, expiration: expiration,
+        fieldsData: fieldsData))
   }
 
   /// Sets a field of a hash, if it does not exist.
@@ -292,105 +321,31 @@ extension KeyspaceWriting where Self: ~Copyable {
   { try run(.hsetnx(key, field: field, value: value)) }
 }
 
-extension Leader {
-  /// Removes fields of a hash. This is the command `HDEL`.
-  @discardableResult public func hdel(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) async throws -> Int {
-    try await run(.hdel(key, fields: fields))
-  }
-  /// Tells whether a hash has a field. This is the command `HEXISTS`.
-  public func hexists(_ key: some KeyspaceBytes, field: some KeyspaceBytes) async throws -> Int {
-    try await run(.hexists(key, field: field))
-  }
-  /// Returns the value of a field. This is the command `HGET`.
-  public func hget(_ key: some KeyspaceBytes, field: some KeyspaceBytes) async throws -> Bytes? {
-    try await run(.hget(key, field: field))
-  }
-  /// Returns all fields of a hash with their values. This is the command `HGETALL`.
-  public func hgetall(_ key: some KeyspaceBytes) async throws -> [Bytes: Bytes] { try await run(.hgetall(key)) }
-  /// Returns the values of fields and removes them. This is the command `HGETDEL`.
-  @discardableResult public func hgetdel(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) async throws
-    -> [Bytes?]
-  { try await run(.hgetdel(key, fields: fields)) }
-  /// Returns the values of fields, and lets them expire or not. This is the command `HGETEX`.
-  @discardableResult public func hgetex(
-    _ key: some KeyspaceBytes, expiration: HGETEX.Expiration? = nil, fields: [some KeyspaceBytes]
-  ) async throws -> [Bytes?] { try await run(.hgetex(key, expiration: expiration, fields: fields)) }
-  /// Adds to the integer in a field. This is the command `HINCRBY`.
-  @discardableResult public func hincrby(_ key: some KeyspaceBytes, field: some KeyspaceBytes, increment: Int)
-    async throws -> Int
-  { try await run(.hincrby(key, field: field, increment: increment)) }
-  /// Adds to the floating-point number in a field. This is the command `HINCRBYFLOAT`.
-  @discardableResult public func hincrbyfloat(_ key: some KeyspaceBytes, field: some KeyspaceBytes, increment: Double)
-    async throws -> Bytes
-  { try await run(.hincrbyfloat(key, field: field, increment: increment)) }
-  /// Returns the names of all fields of a hash. This is the command `HKEYS`.
-  public func hkeys(_ key: some KeyspaceBytes) async throws -> [Bytes] { try await run(.hkeys(key)) }
-  /// Counts the fields of a hash. This is the command `HLEN`.
-  public func hlen(_ key: some KeyspaceBytes) async throws -> Int { try await run(.hlen(key)) }
-  /// Returns the values of several fields. This is the command `HMGET`.
-  public func hmget(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) async throws -> [Bytes?] {
-    try await run(.hmget(key, fields: fields))
-  }
-  /// Sets several fields of a hash. This is the command `HMSET`.
-  public func hmset(_ key: some KeyspaceBytes, data: [HMSET.Data]) async throws {
-    try await run(.hmset(key, data: data))
-  }
-  /// Returns fields of a hash by chance. This is the command `HRANDFIELD`.
-  public func hrandfield(_ key: some KeyspaceBytes, options: HRANDFIELD.Options? = nil) async throws -> HashFields {
-    try await run(.hrandfield(key, options: options))
-  }
-  /// Walks over the fields of a hash in steps. This is the command `HSCAN`.
-  public func hscan(
-    _ key: some KeyspaceBytes, cursor: Int, pattern: Bytes? = nil, count: Int? = nil, novalues: Bool = false
-  ) async throws -> ScanPage<HashFields> {
-    try await run(.hscan(key, cursor: cursor, pattern: pattern, count: count, novalues: novalues))
-  }
-  /// Sets fields of a hash. This is the command `HSET`.
-  @discardableResult public func hset(_ key: some KeyspaceBytes, data: [HSET.Data]) async throws -> Int {
-    try await run(.hset(key, data: data))
-  }
-  /// Sets fields of a hash, and when they expire. This is the command `HSETEX`.
-  @discardableResult public func hsetex(
-    _ key: some KeyspaceBytes, fieldsCondition: HSETEX.FieldsCondition? = nil, expiration: HSETEX.Expiration? = nil,
-    fieldsData: [HSETEX.FieldsData]
-  ) async throws -> Int {
-    try await run(.hsetex(key, fieldsCondition: fieldsCondition, expiration: expiration, fieldsData: fieldsData))
-  }
-  /// Sets a field of a hash, if it does not exist. This is the command `HSETNX`.
-  @discardableResult public func hsetnx(_ key: some KeyspaceBytes, field: some KeyspaceBytes, value: some KeyspaceBytes)
-    async throws -> Int
-  { try await run(.hsetnx(key, field: field, value: value)) }
-  /// Returns how many bytes the value of a field has. This is the command `HSTRLEN`.
-  public func hstrlen(_ key: some KeyspaceBytes, field: some KeyspaceBytes) async throws -> Int {
-    try await run(.hstrlen(key, field: field))
-  }
-  /// Returns the values of all fields of a hash. This is the command `HVALS`.
-  public func hvals(_ key: some KeyspaceBytes) async throws -> [Bytes] { try await run(.hvals(key)) }
-}
-
 extension KeyspaceCommand {
   /// Removes fields of a hash. This is the command `HDEL`.
-  @_disfavoredOverload public static func hdel(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) -> Self
-  where Value == Int { Self(.init("HDEL").value(key).values(fields)) { try $0.asInteger() } }
+  public static func hdel(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) -> Self where Value == Int {
+    Self(.init("HDEL").value(key).values(fields)) { try $0.asInteger() }
+  }
   /// Tells whether a hash has a field. This is the command `HEXISTS`.
-  @_disfavoredOverload public static func hexists(_ key: some KeyspaceBytes, field: some KeyspaceBytes) -> Self
-  where Value == Int { Self(.init("HEXISTS").value(key).value(field)) { try $0.asInteger() } }
+  public static func hexists(_ key: some KeyspaceBytes, field: some KeyspaceBytes) -> Self where Value == Int {
+    Self(.init("HEXISTS").value(key).value(field)) { try $0.asInteger() }
+  }
   /// Returns the value of a field. This is the command `HGET`.
-  @_disfavoredOverload public static func hget(_ key: some KeyspaceBytes, field: some KeyspaceBytes) -> Self
-  where Value == Bytes? { Self(.init("HGET").value(key).value(field)) { try $0.asOptionalBytes() } }
+  public static func hget(_ key: some KeyspaceBytes, field: some KeyspaceBytes) -> Self where Value == Bytes? {
+    Self(.init("HGET").value(key).value(field)) { try $0.asOptionalBytes() }
+  }
   /// Returns all fields of a hash with their values. This is the command `HGETALL`.
-  @_disfavoredOverload public static func hgetall(_ key: some KeyspaceBytes) -> Self where Value == [Bytes: Bytes] {
+  public static func hgetall(_ key: some KeyspaceBytes) -> Self where Value == [Bytes: Bytes] {
     Self(.init("HGETALL").value(key)) { try $0.asDictionary() }
   }
   /// Returns the values of fields and removes them. This is the command `HGETDEL`.
-  @_disfavoredOverload public static func hgetdel(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) -> Self
-  where Value == [Bytes?] {
+  public static func hgetdel(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) -> Self where Value == [Bytes?] {
     Self(.init("HGETDEL").value(key).value(fields.count, after: "FIELDS").values(fields)) {
       try $0.asOptionalBytesArray()
     }
   }
   /// Returns the values of fields, and lets them expire or not. This is the command `HGETEX`.
-  @_disfavoredOverload public static func hgetex(
+  public static func hgetex(
     _ key: some KeyspaceBytes, expiration: HGETEX.Expiration? = nil, fields: [some KeyspaceBytes]
   ) -> Self where Value == [Bytes?] {
     Self(.init("HGETEX").value(key).part(expiration).value(fields.count, after: "FIELDS").values(fields)) {
@@ -398,35 +353,34 @@ extension KeyspaceCommand {
     }
   }
   /// Adds to the integer in a field. This is the command `HINCRBY`.
-  @_disfavoredOverload public static func hincrby(_ key: some KeyspaceBytes, field: some KeyspaceBytes, increment: Int)
-    -> Self where Value == Int
-  { Self(.init("HINCRBY").value(key).value(field).value(increment)) { try $0.asInteger() } }
+  public static func hincrby(_ key: some KeyspaceBytes, field: some KeyspaceBytes, increment: Int) -> Self
+  where Value == Int { Self(.init("HINCRBY").value(key).value(field).value(increment)) { try $0.asInteger() } }
   /// Adds to the floating-point number in a field. This is the command `HINCRBYFLOAT`.
-  @_disfavoredOverload public static func hincrbyfloat(
-    _ key: some KeyspaceBytes, field: some KeyspaceBytes, increment: Double
-  ) -> Self where Value == Bytes {
-    Self(.init("HINCRBYFLOAT").value(key).value(field).value(increment)) { try $0.asBytes() }
-  }
+  public static func hincrbyfloat(_ key: some KeyspaceBytes, field: some KeyspaceBytes, increment: Double) -> Self
+  where Value == Bytes { Self(.init("HINCRBYFLOAT").value(key).value(field).value(increment)) { try $0.asBytes() } }
   /// Returns the names of all fields of a hash. This is the command `HKEYS`.
-  @_disfavoredOverload public static func hkeys(_ key: some KeyspaceBytes) -> Self where Value == [Bytes] {
+  public static func hkeys(_ key: some KeyspaceBytes) -> Self where Value == [Bytes] {
     Self(.init("HKEYS").value(key)) { try $0.asBytesArray() }
   }
   /// Counts the fields of a hash. This is the command `HLEN`.
-  @_disfavoredOverload public static func hlen(_ key: some KeyspaceBytes) -> Self where Value == Int {
+  public static func hlen(_ key: some KeyspaceBytes) -> Self where Value == Int {
     Self(.init("HLEN").value(key)) { try $0.asInteger() }
   }
   /// Returns the values of several fields. This is the command `HMGET`.
-  @_disfavoredOverload public static func hmget(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) -> Self
-  where Value == [Bytes?] { Self(.init("HMGET").value(key).values(fields)) { try $0.asOptionalBytesArray() } }
+  public static func hmget(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) -> Self where Value == [Bytes?] {
+    Self(.init("HMGET").value(key).values(fields)) { try $0.asOptionalBytesArray() }
+  }
   /// Sets several fields of a hash. This is the command `HMSET`.
-  @_disfavoredOverload public static func hmset(_ key: some KeyspaceBytes, data: [HMSET.Data]) -> Self
-  where Value == Void { Self(.init("HMSET").value(key).parts(data)) { _ in } }
+  public static func hmset(_ key: some KeyspaceBytes, data: [HMSET.Data]) -> Self where Value == Void {
+    Self(.init("HMSET").value(key).parts(data)) { _ in }
+  }
   /// Returns fields of a hash by chance. This is the command `HRANDFIELD`.
-  @_disfavoredOverload public static func hrandfield(_ key: some KeyspaceBytes, options: HRANDFIELD.Options? = nil)
-    -> Self where Value == HashFields
-  { Self(.init("HRANDFIELD").value(key).part(options)) { try $0.asHashFields(hasValues: options?.withvalues == true) } }
+  public static func hrandfield(_ key: some KeyspaceBytes, options: HRANDFIELD.Options? = nil) -> Self
+  where Value == HashFields {
+    Self(.init("HRANDFIELD").value(key).part(options)) { try $0.asHashFields(hasValues: options?.withvalues == true) }
+  }
   /// Walks over the fields of a hash in steps. This is the command `HSCAN`.
-  @_disfavoredOverload public static func hscan(
+  public static func hscan(
     _ key: some KeyspaceBytes, cursor: Int, pattern: Bytes? = nil, count: Int? = nil, novalues: Bool = false
   ) -> Self where Value == ScanPage<HashFields> {
     Self(
@@ -435,27 +389,29 @@ extension KeyspaceCommand {
     ) { try $0.asHashScanPage(hasValues: !novalues) }
   }
   /// Sets fields of a hash. This is the command `HSET`.
-  @_disfavoredOverload public static func hset(_ key: some KeyspaceBytes, data: [HSET.Data]) -> Self
-  where Value == Int { Self(.init("HSET").value(key).parts(data)) { try $0.asInteger() } }
+  public static func hset(_ key: some KeyspaceBytes, data: [HSET.Data]) -> Self where Value == Int {
+    Self(.init("HSET").value(key).parts(data)) { try $0.asInteger() }
+  }
   /// Sets fields of a hash, and when they expire. This is the command `HSETEX`.
-  @_disfavoredOverload public static func hsetex(
-    _ key: some KeyspaceBytes, fieldsCondition: HSETEX.FieldsCondition? = nil, expiration: HSETEX.Expiration? = nil,
-    fieldsData: [HSETEX.FieldsData]
+  public static func hsetex(
+    _ key: some KeyspaceBytes, keyCondition: HSETEX.KeyCondition? = nil, fieldsCondition: HSETEX.FieldsCondition? = nil,
+    expiration: HSETEX.Expiration? = nil, fieldsData: [HSETEX.FieldsData]
   ) -> Self where Value == Int {
     Self(
-      .init("HSETEX").value(key).part(fieldsCondition).part(expiration).value(fieldsData.count, after: "FIELDS").parts(
-        fieldsData)
+      .init("HSETEX").value(key).part(keyCondition).part(fieldsCondition).part(expiration).value(
+        fieldsData.count, after: "FIELDS"
+      ).parts(fieldsData)
     ) { try $0.asInteger() }
   }
   /// Sets a field of a hash, if it does not exist. This is the command `HSETNX`.
-  @_disfavoredOverload public static func hsetnx(
-    _ key: some KeyspaceBytes, field: some KeyspaceBytes, value: some KeyspaceBytes
-  ) -> Self where Value == Int { Self(.init("HSETNX").value(key).value(field).value(value)) { try $0.asInteger() } }
+  public static func hsetnx(_ key: some KeyspaceBytes, field: some KeyspaceBytes, value: some KeyspaceBytes) -> Self
+  where Value == Int { Self(.init("HSETNX").value(key).value(field).value(value)) { try $0.asInteger() } }
   /// Returns how many bytes the value of a field has. This is the command `HSTRLEN`.
-  @_disfavoredOverload public static func hstrlen(_ key: some KeyspaceBytes, field: some KeyspaceBytes) -> Self
-  where Value == Int { Self(.init("HSTRLEN").value(key).value(field)) { try $0.asInteger() } }
+  public static func hstrlen(_ key: some KeyspaceBytes, field: some KeyspaceBytes) -> Self where Value == Int {
+    Self(.init("HSTRLEN").value(key).value(field)) { try $0.asInteger() }
+  }
   /// Returns the values of all fields of a hash. This is the command `HVALS`.
-  @_disfavoredOverload public static func hvals(_ key: some KeyspaceBytes) -> Self where Value == [Bytes] {
+  public static func hvals(_ key: some KeyspaceBytes) -> Self where Value == [Bytes] {
     Self(.init("HVALS").value(key)) { try $0.asBytesArray() }
   }
 }

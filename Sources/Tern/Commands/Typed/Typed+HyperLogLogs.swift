@@ -6,7 +6,7 @@ extension KeyspaceReading where Self: ~Copyable {
   /// This is the command `PFCOUNT`, available since Redis 2.8.9. Complexity: O(1) for one key; O(N) in the keys, at a
   /// higher constant cost.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload public func pfcount(keys: [some KeyspaceBytes]) throws(TernError) -> Int {
+  public func pfcount(keys: [some KeyspaceBytes]) throws(TernError) -> Int {
     try run(.pfcount(keys: keys))
   }
 }
@@ -24,35 +24,20 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// This is the command `PFMERGE`, available since Redis 2.8.9. Complexity: O(N) in the keys, at a high constant cost.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload public func pfmerge(destkey: some KeyspaceBytes, sourcekeys: [some KeyspaceBytes])
+  public func pfmerge(destkey: some KeyspaceBytes, sourcekeys: [some KeyspaceBytes])
     throws(TernError)
   { try run(.pfmerge(destkey: destkey, sourcekeys: sourcekeys)) }
 }
 
-extension Leader {
-  /// Adds elements to a HyperLogLog. This is the command `PFADD`.
-  @discardableResult public func pfadd(_ key: some KeyspaceBytes, elements: [Bytes] = []) async throws -> Int {
-    try await run(.pfadd(key, elements: elements))
-  }
-  /// Estimates how many different elements HyperLogLogs have seen. This is the command `PFCOUNT`.
-  @_disfavoredOverload public func pfcount(keys: [some KeyspaceBytes]) async throws -> Int {
-    try await run(.pfcount(keys: keys))
-  }
-  /// Joins HyperLogLogs into one. This is the command `PFMERGE`.
-  @_disfavoredOverload public func pfmerge(destkey: some KeyspaceBytes, sourcekeys: [some KeyspaceBytes]) async throws {
-    try await run(.pfmerge(destkey: destkey, sourcekeys: sourcekeys))
-  }
-}
-
 extension KeyspaceCommand {
   /// Adds elements to a HyperLogLog. This is the command `PFADD`.
-  @_disfavoredOverload public static func pfadd(_ key: some KeyspaceBytes, elements: [Bytes] = []) -> Self
+  public static func pfadd(_ key: some KeyspaceBytes, elements: [Bytes] = []) -> Self
   where Value == Int { Self(.init("PFADD").value(key).parts(elements)) { try $0.asInteger() } }
   /// Estimates how many different elements HyperLogLogs have seen. This is the command `PFCOUNT`.
-  @_disfavoredOverload public static func pfcount(keys: [some KeyspaceBytes]) -> Self where Value == Int {
+  public static func pfcount(keys: [some KeyspaceBytes]) -> Self where Value == Int {
     Self(.init("PFCOUNT").values(keys)) { try $0.asInteger() }
   }
   /// Joins HyperLogLogs into one. This is the command `PFMERGE`.
-  @_disfavoredOverload public static func pfmerge(destkey: some KeyspaceBytes, sourcekeys: [some KeyspaceBytes]) -> Self
+  public static func pfmerge(destkey: some KeyspaceBytes, sourcekeys: [some KeyspaceBytes]) -> Self
   where Value == Void { Self(.init("PFMERGE").value(destkey).values(sourcekeys)) { _ in } }
 }

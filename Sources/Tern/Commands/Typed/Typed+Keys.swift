@@ -17,11 +17,12 @@ public enum SORT {
   }
 
   /// A choice between these options of `SORT`: `ASC | DESC`.
-  public enum Order: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Order: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Sorts the results in ascending order. This is `ASC` in the syntax of `SORT`.
-    case asc = "ASC"
+    public static let asc = Self(word: "ASC")
     /// Sorts the results in descending order. This is `DESC` in the syntax of `SORT`.
-    case desc = "DESC"
+    public static let desc = Self(word: "DESC")
   }
 }
 
@@ -42,11 +43,12 @@ public enum SORTRO {
   }
 
   /// A choice between these options of `SORT_RO`: `ASC | DESC`.
-  public enum Order: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Order: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Sorts the results in ascending order. This is `ASC` in the syntax of `SORT_RO`.
-    case asc = "ASC"
+    public static let asc = Self(word: "ASC")
     /// Sorts the results in descending order. This is `DESC` in the syntax of `SORT_RO`.
-    case desc = "DESC"
+    public static let desc = Self(word: "DESC")
   }
 }
 
@@ -61,9 +63,7 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// This is the command `EXISTS`, available since Redis 1.0.0. Complexity: O(N) in the number of keys.
   /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload public func exists(keys: [some KeyspaceBytes]) throws(TernError) -> Int {
-    try run(.exists(keys: keys))
-  }
+  public func exists(keys: [some KeyspaceBytes]) throws(TernError) -> Int { try run(.exists(keys: keys)) }
 
   /// Lists the keys that match a pattern.
   ///
@@ -114,7 +114,7 @@ extension KeyspaceReading where Self: ~Copyable {
   /// This is the command `SORT_RO`, available since Redis 7.0.0. Complexity: O(N + M log M): N elements, M of them
   /// returned; O(N) unsorted.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload public func sortRo(
+  public func sortRo(
     _ key: some KeyspaceBytes, byPattern: Bytes? = nil, limit: SORTRO.Limit? = nil, getPatterns: [Bytes] = [],
     order: SORTRO.Order? = nil, sorting: Bool = false
   ) throws(TernError) -> [Bytes?] {
@@ -125,9 +125,7 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// This is the command `TOUCH`, available since Redis 3.2.1. Complexity: O(N) in the number of keys.
   /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload public func touch(keys: [some KeyspaceBytes]) throws(TernError) -> Int {
-    try run(.touch(keys: keys))
-  }
+  public func touch(keys: [some KeyspaceBytes]) throws(TernError) -> Int { try run(.touch(keys: keys)) }
 
   /// Names the type of the value at a key.
   ///
@@ -141,7 +139,7 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// This is the command `COPY`, available since Redis 6.2.0. Complexity: O(N) in the size of the value.
   /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func copy(
+  @discardableResult public func copy(
     source: some KeyspaceBytes, destination: some KeyspaceBytes, destinationDb: Int? = nil, replace: Bool = false
   ) throws(TernError) -> Int {
     try run(.copy(source: source, destination: destination, destinationDb: destinationDb, replace: replace))
@@ -151,9 +149,7 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// This is the command `DEL`, available since Redis 1.0.0. Complexity: O(N) in the number of keys.
   /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func del(keys: [some KeyspaceBytes]) throws(TernError) -> Int {
-    try run(.del(keys: keys))
-  }
+  @discardableResult public func del(keys: [some KeyspaceBytes]) throws(TernError) -> Int { try run(.del(keys: keys)) }
 
   /// Moves a key to another database.
   ///
@@ -167,7 +163,7 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// This is the command `RENAME`, available since Redis 1.0.0. Complexity: O(1).
   /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload public func rename(_ key: some KeyspaceBytes, newkey: some KeyspaceBytes) throws(TernError) {
+  public func rename(_ key: some KeyspaceBytes, newkey: some KeyspaceBytes) throws(TernError) {
     try run(.rename(key, newkey: newkey))
   }
 
@@ -175,8 +171,8 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// This is the command `RENAMENX`, available since Redis 1.0.0. Complexity: O(1).
   /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func renamenx(_ key: some KeyspaceBytes, newkey: some KeyspaceBytes)
-    throws(TernError) -> Int
+  @discardableResult public func renamenx(_ key: some KeyspaceBytes, newkey: some KeyspaceBytes) throws(TernError)
+    -> Int
   { try run(.renamenx(key, newkey: newkey)) }
 
   /// Makes a key from a serialized value.
@@ -199,7 +195,7 @@ extension KeyspaceWriting where Self: ~Copyable {
   /// This is the command `SORT`, available since Redis 1.0.0. Complexity: O(N + M log M): N elements, M of them
   /// returned; O(N) unsorted.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func sort(
+  @discardableResult public func sort(
     _ key: some KeyspaceBytes, byPattern: Bytes? = nil, limit: SORT.Limit? = nil, getPatterns: [Bytes] = [],
     order: SORT.Order? = nil, sorting: Bool = false, destination: Bytes? = nil
   ) throws(TernError) -> FoundOrStored<Bytes?> {
@@ -213,99 +209,14 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// This is the command `UNLINK`, available since Redis 4.0.0. Complexity: O(N) in the number of keys.
   /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func unlink(keys: [some KeyspaceBytes]) throws(TernError) -> Int {
+  @discardableResult public func unlink(keys: [some KeyspaceBytes]) throws(TernError) -> Int {
     try run(.unlink(keys: keys))
-  }
-}
-
-extension Leader {
-  /// Copies the value at a key to another key. This is the command `COPY`.
-  @_disfavoredOverload @discardableResult public func copy(
-    source: some KeyspaceBytes, destination: some KeyspaceBytes, destinationDb: Int? = nil, replace: Bool = false
-  ) async throws -> Int {
-    try await run(.copy(source: source, destination: destination, destinationDb: destinationDb, replace: replace))
-  }
-  /// Removes keys. This is the command `DEL`.
-  @_disfavoredOverload @discardableResult public func del(keys: [some KeyspaceBytes]) async throws -> Int {
-    try await run(.del(keys: keys))
-  }
-  /// Returns the value at a key in serialized form. This is the command `DUMP`.
-  public func dump(_ key: some KeyspaceBytes) async throws -> Bytes? { try await run(.dump(key)) }
-  /// Counts how many of the given keys exist. This is the command `EXISTS`.
-  @_disfavoredOverload public func exists(keys: [some KeyspaceBytes]) async throws -> Int {
-    try await run(.exists(keys: keys))
-  }
-  /// Lists the keys that match a pattern. This is the command `KEYS`.
-  public func keys(pattern: some KeyspaceBytes) async throws -> [Bytes] { try await run(.keys(pattern: pattern)) }
-  /// Moves a key to another database. This is the command `MOVE`.
-  @discardableResult public func move(_ key: some KeyspaceBytes, db: Int) async throws -> Int {
-    try await run(.move(key, db: db))
-  }
-  /// Names the encoding of a value. This is the command `OBJECT ENCODING`.
-  public func objectEncoding(_ key: some KeyspaceBytes) async throws -> Bytes? { try await run(.objectEncoding(key)) }
-  /// Returns how often a value is used. This is the command `OBJECT FREQ`.
-  public func objectFreq(_ key: some KeyspaceBytes) async throws -> Int? { try await run(.objectFreq(key)) }
-  /// Returns the seconds since a value was last used. This is the command `OBJECT IDLETIME`.
-  public func objectIdletime(_ key: some KeyspaceBytes) async throws -> Int? { try await run(.objectIdletime(key)) }
-  /// Returns the number of references to a value. This is the command `OBJECT REFCOUNT`.
-  public func objectRefcount(_ key: some KeyspaceBytes) async throws -> Int? { try await run(.objectRefcount(key)) }
-  /// Returns some key. This is the command `RANDOMKEY`.
-  public func randomkey() async throws -> Bytes? { try await run(.randomkey()) }
-  /// Gives a key another name, over whatever has it. This is the command `RENAME`.
-  @_disfavoredOverload public func rename(_ key: some KeyspaceBytes, newkey: some KeyspaceBytes) async throws {
-    try await run(.rename(key, newkey: newkey))
-  }
-  /// Gives a key another name, if that is free. This is the command `RENAMENX`.
-  @_disfavoredOverload @discardableResult public func renamenx(_ key: some KeyspaceBytes, newkey: some KeyspaceBytes)
-    async throws -> Int
-  { try await run(.renamenx(key, newkey: newkey)) }
-  /// Makes a key from a serialized value. This is the command `RESTORE`.
-  public func restore(
-    _ key: some KeyspaceBytes, ttl: Int, serializedValue: some KeyspaceBytes, replace: Bool = false,
-    absttl: Bool = false, seconds: Int? = nil, frequency: Int? = nil
-  ) async throws {
-    try await run(
-      .restore(
-        key, ttl: ttl, serializedValue: serializedValue, replace: replace, absttl: absttl, seconds: seconds,
-        frequency: frequency))
-  }
-  /// Walks over the keys in steps. This is the command `SCAN`.
-  public func scan(cursor: Int, pattern: Bytes? = nil, count: Int? = nil, type: Bytes? = nil) async throws -> ScanPage<
-    [Bytes]
-  > { try await run(.scan(cursor: cursor, pattern: pattern, count: count, type: type)) }
-  /// Sorts the elements of a list, set or sorted set, and may keep the result. This is the command `SORT`.
-  @_disfavoredOverload @discardableResult public func sort(
-    _ key: some KeyspaceBytes, byPattern: Bytes? = nil, limit: SORT.Limit? = nil, getPatterns: [Bytes] = [],
-    order: SORT.Order? = nil, sorting: Bool = false, destination: Bytes? = nil
-  ) async throws -> FoundOrStored<Bytes?> {
-    try await run(
-      .sort(
-        key, byPattern: byPattern, limit: limit, getPatterns: getPatterns, order: order, sorting: sorting,
-        destination: destination))
-  }
-  /// Sorts the elements of a list, set or sorted set. This is the command `SORT_RO`.
-  @_disfavoredOverload public func sortRo(
-    _ key: some KeyspaceBytes, byPattern: Bytes? = nil, limit: SORTRO.Limit? = nil, getPatterns: [Bytes] = [],
-    order: SORTRO.Order? = nil, sorting: Bool = false
-  ) async throws -> [Bytes?] {
-    try await run(
-      .sortRo(key, byPattern: byPattern, limit: limit, getPatterns: getPatterns, order: order, sorting: sorting))
-  }
-  /// Counts how many of the given keys exist, and marks them as used. This is the command `TOUCH`.
-  @_disfavoredOverload public func touch(keys: [some KeyspaceBytes]) async throws -> Int {
-    try await run(.touch(keys: keys))
-  }
-  /// Names the type of the value at a key. This is the command `TYPE`.
-  public func type(_ key: some KeyspaceBytes) async throws -> Bytes { try await run(.type(key)) }
-  /// Removes keys, and frees large values later. This is the command `UNLINK`.
-  @_disfavoredOverload @discardableResult public func unlink(keys: [some KeyspaceBytes]) async throws -> Int {
-    try await run(.unlink(keys: keys))
   }
 }
 
 extension KeyspaceCommand {
   /// Copies the value at a key to another key. This is the command `COPY`.
-  @_disfavoredOverload public static func copy(
+  public static func copy(
     source: some KeyspaceBytes, destination: some KeyspaceBytes, destinationDb: Int? = nil, replace: Bool = false
   ) -> Self where Value == Int {
     Self(.init("COPY").value(source).value(destination).part(destinationDb, after: "DB").word("REPLACE", if: replace)) {
@@ -313,15 +224,15 @@ extension KeyspaceCommand {
     }
   }
   /// Removes keys. This is the command `DEL`.
-  @_disfavoredOverload public static func del(keys: [some KeyspaceBytes]) -> Self where Value == Int {
+  public static func del(keys: [some KeyspaceBytes]) -> Self where Value == Int {
     Self(.init("DEL").values(keys)) { try $0.asInteger() }
   }
   /// Returns the value at a key in serialized form. This is the command `DUMP`.
-  @_disfavoredOverload public static func dump(_ key: some KeyspaceBytes) -> Self where Value == Bytes? {
+  public static func dump(_ key: some KeyspaceBytes) -> Self where Value == Bytes? {
     Self(.init("DUMP").value(key)) { try $0.asOptionalBytes() }
   }
   /// Counts how many of the given keys exist. This is the command `EXISTS`.
-  @_disfavoredOverload public static func exists(keys: [some KeyspaceBytes]) -> Self where Value == Int {
+  public static func exists(keys: [some KeyspaceBytes]) -> Self where Value == Int {
     Self(.init("EXISTS").values(keys)) { try $0.asInteger() }
   }
   /// Lists the keys that match a pattern. This is the command `KEYS`.
@@ -329,35 +240,37 @@ extension KeyspaceCommand {
     Self(.init("KEYS").value(pattern)) { try $0.asBytesArray() }
   }
   /// Moves a key to another database. This is the command `MOVE`.
-  @_disfavoredOverload public static func move(_ key: some KeyspaceBytes, db: Int) -> Self where Value == Int {
+  public static func move(_ key: some KeyspaceBytes, db: Int) -> Self where Value == Int {
     Self(.init("MOVE").value(key).value(db)) { try $0.asInteger() }
   }
   /// Names the encoding of a value. This is the command `OBJECT ENCODING`.
-  @_disfavoredOverload public static func objectEncoding(_ key: some KeyspaceBytes) -> Self where Value == Bytes? {
+  public static func objectEncoding(_ key: some KeyspaceBytes) -> Self where Value == Bytes? {
     Self(.init("OBJECT").word("ENCODING").value(key)) { try $0.asOptionalBytes() }
   }
   /// Returns how often a value is used. This is the command `OBJECT FREQ`.
-  @_disfavoredOverload public static func objectFreq(_ key: some KeyspaceBytes) -> Self where Value == Int? {
+  public static func objectFreq(_ key: some KeyspaceBytes) -> Self where Value == Int? {
     Self(.init("OBJECT").word("FREQ").value(key)) { try $0.asOptionalInteger() }
   }
   /// Returns the seconds since a value was last used. This is the command `OBJECT IDLETIME`.
-  @_disfavoredOverload public static func objectIdletime(_ key: some KeyspaceBytes) -> Self where Value == Int? {
+  public static func objectIdletime(_ key: some KeyspaceBytes) -> Self where Value == Int? {
     Self(.init("OBJECT").word("IDLETIME").value(key)) { try $0.asOptionalInteger() }
   }
   /// Returns the number of references to a value. This is the command `OBJECT REFCOUNT`.
-  @_disfavoredOverload public static func objectRefcount(_ key: some KeyspaceBytes) -> Self where Value == Int? {
+  public static func objectRefcount(_ key: some KeyspaceBytes) -> Self where Value == Int? {
     Self(.init("OBJECT").word("REFCOUNT").value(key)) { try $0.asOptionalInteger() }
   }
   /// Returns some key. This is the command `RANDOMKEY`.
   public static func randomkey() -> Self where Value == Bytes? { Self(.init("RANDOMKEY")) { try $0.asOptionalBytes() } }
   /// Gives a key another name, over whatever has it. This is the command `RENAME`.
-  @_disfavoredOverload public static func rename(_ key: some KeyspaceBytes, newkey: some KeyspaceBytes) -> Self
-  where Value == Void { Self(.init("RENAME").value(key).value(newkey)) { _ in } }
+  public static func rename(_ key: some KeyspaceBytes, newkey: some KeyspaceBytes) -> Self where Value == Void {
+    Self(.init("RENAME").value(key).value(newkey)) { _ in }
+  }
   /// Gives a key another name, if that is free. This is the command `RENAMENX`.
-  @_disfavoredOverload public static func renamenx(_ key: some KeyspaceBytes, newkey: some KeyspaceBytes) -> Self
-  where Value == Int { Self(.init("RENAMENX").value(key).value(newkey)) { try $0.asInteger() } }
+  public static func renamenx(_ key: some KeyspaceBytes, newkey: some KeyspaceBytes) -> Self where Value == Int {
+    Self(.init("RENAMENX").value(key).value(newkey)) { try $0.asInteger() }
+  }
   /// Makes a key from a serialized value. This is the command `RESTORE`.
-  @_disfavoredOverload public static func restore(
+  public static func restore(
     _ key: some KeyspaceBytes, ttl: Int, serializedValue: some KeyspaceBytes, replace: Bool = false,
     absttl: Bool = false, seconds: Int? = nil, frequency: Int? = nil
   ) -> Self where Value == Void {
@@ -375,7 +288,7 @@ extension KeyspaceCommand {
     ) { try $0.asScanPage() }
   }
   /// Sorts the elements of a list, set or sorted set, and may keep the result. This is the command `SORT`.
-  @_disfavoredOverload public static func sort(
+  public static func sort(
     _ key: some KeyspaceBytes, byPattern: Bytes? = nil, limit: SORT.Limit? = nil, getPatterns: [Bytes] = [],
     order: SORT.Order? = nil, sorting: Bool = false, destination: Bytes? = nil
   ) -> Self where Value == FoundOrStored<Bytes?> {
@@ -386,7 +299,7 @@ extension KeyspaceCommand {
     ) { try $0.asSorted() }
   }
   /// Sorts the elements of a list, set or sorted set. This is the command `SORT_RO`.
-  @_disfavoredOverload public static func sortRo(
+  public static func sortRo(
     _ key: some KeyspaceBytes, byPattern: Bytes? = nil, limit: SORTRO.Limit? = nil, getPatterns: [Bytes] = [],
     order: SORTRO.Order? = nil, sorting: Bool = false
   ) -> Self where Value == [Bytes?] {
@@ -397,15 +310,15 @@ extension KeyspaceCommand {
     ) { try $0.asOptionalBytesArray() }
   }
   /// Counts how many of the given keys exist, and marks them as used. This is the command `TOUCH`.
-  @_disfavoredOverload public static func touch(keys: [some KeyspaceBytes]) -> Self where Value == Int {
+  public static func touch(keys: [some KeyspaceBytes]) -> Self where Value == Int {
     Self(.init("TOUCH").values(keys)) { try $0.asInteger() }
   }
   /// Names the type of the value at a key. This is the command `TYPE`.
-  @_disfavoredOverload public static func type(_ key: some KeyspaceBytes) -> Self where Value == Bytes {
+  public static func type(_ key: some KeyspaceBytes) -> Self where Value == Bytes {
     Self(.init("TYPE").value(key)) { try $0.asBytes() }
   }
   /// Removes keys, and frees large values later. This is the command `UNLINK`.
-  @_disfavoredOverload public static func unlink(keys: [some KeyspaceBytes]) -> Self where Value == Int {
+  public static func unlink(keys: [some KeyspaceBytes]) -> Self where Value == Int {
     Self(.init("UNLINK").values(keys)) { try $0.asInteger() }
   }
 }

@@ -3,71 +3,78 @@
 /// The types of the options that the command `BLMOVE` takes.
 public enum BLMOVE {
   /// A choice between these options of `BLMOVE`: `LEFT | RIGHT`.
-  public enum Wherefrom: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Wherefrom: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Uses the head of the list. This is `LEFT` in the syntax of `BLMOVE`.
-    case left = "LEFT"
+    public static let left = Self(word: "LEFT")
     /// Uses the tail of the list. This is `RIGHT` in the syntax of `BLMOVE`.
-    case right = "RIGHT"
+    public static let right = Self(word: "RIGHT")
   }
 
   /// A choice between these options of `BLMOVE`: `LEFT | RIGHT`.
-  public enum Whereto: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Whereto: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Uses the head of the list. This is `LEFT` in the syntax of `BLMOVE`.
-    case left = "LEFT"
+    public static let left = Self(word: "LEFT")
     /// Uses the tail of the list. This is `RIGHT` in the syntax of `BLMOVE`.
-    case right = "RIGHT"
+    public static let right = Self(word: "RIGHT")
   }
 }
 
 /// The types of the options that the command `BLMPOP` takes.
 public enum BLMPOP {
   /// A choice between these options of `BLMPOP`: `LEFT | RIGHT`.
-  public enum Where: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Where: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Uses the head of the list. This is `LEFT` in the syntax of `BLMPOP`.
-    case left = "LEFT"
+    public static let left = Self(word: "LEFT")
     /// Uses the tail of the list. This is `RIGHT` in the syntax of `BLMPOP`.
-    case right = "RIGHT"
+    public static let right = Self(word: "RIGHT")
   }
 }
 
 /// The types of the options that the command `LINSERT` takes.
 public enum LINSERT {
   /// A choice between these options of `LINSERT`: `BEFORE | AFTER`.
-  public enum Where: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Where: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Inserts the element before the pivot. This is `BEFORE` in the syntax of `LINSERT`.
-    case before = "BEFORE"
+    public static let before = Self(word: "BEFORE")
     /// Inserts the element after the pivot. This is `AFTER` in the syntax of `LINSERT`.
-    case after = "AFTER"
+    public static let after = Self(word: "AFTER")
   }
 }
 
 /// The types of the options that the command `LMOVE` takes.
 public enum LMOVE {
   /// A choice between these options of `LMOVE`: `LEFT | RIGHT`.
-  public enum Wherefrom: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Wherefrom: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Uses the head of the list. This is `LEFT` in the syntax of `LMOVE`.
-    case left = "LEFT"
+    public static let left = Self(word: "LEFT")
     /// Uses the tail of the list. This is `RIGHT` in the syntax of `LMOVE`.
-    case right = "RIGHT"
+    public static let right = Self(word: "RIGHT")
   }
 
   /// A choice between these options of `LMOVE`: `LEFT | RIGHT`.
-  public enum Whereto: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Whereto: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Uses the head of the list. This is `LEFT` in the syntax of `LMOVE`.
-    case left = "LEFT"
+    public static let left = Self(word: "LEFT")
     /// Uses the tail of the list. This is `RIGHT` in the syntax of `LMOVE`.
-    case right = "RIGHT"
+    public static let right = Self(word: "RIGHT")
   }
 }
 
 /// The types of the options that the command `LMPOP` takes.
 public enum LMPOP {
   /// A choice between these options of `LMPOP`: `LEFT | RIGHT`.
-  public enum Where: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Where: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Uses the head of the list. This is `LEFT` in the syntax of `LMPOP`.
-    case left = "LEFT"
+    public static let left = Self(word: "LEFT")
     /// Uses the tail of the list. This is `RIGHT` in the syntax of `LMPOP`.
-    case right = "RIGHT"
+    public static let right = Self(word: "RIGHT")
   }
 }
 
@@ -119,7 +126,7 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// This is the command `LMOVE`, available since Redis 6.2.0. Complexity: O(1).
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func lmove(
+  @discardableResult public func lmove(
     source: some KeyspaceBytes, destination: some KeyspaceBytes, wherefrom: LMOVE.Wherefrom, whereto: LMOVE.Whereto
   ) throws(TernError) -> Bytes? {
     try run(.lmove(source: source, destination: destination, wherefrom: wherefrom, whereto: whereto))
@@ -129,9 +136,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// This is the command `LMPOP`, available since Redis 7.0.0. Complexity: O(N + M): N keys, M elements returned.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func lmpop(
-    keys: [some KeyspaceBytes], `where`: LMPOP.Where, count: Int? = nil
-  ) throws(TernError) -> Popped<[Bytes]>? { try run(.lmpop(keys: keys, where: `where`, count: count)) }
+  @discardableResult public func lmpop(keys: [some KeyspaceBytes], `where`: LMPOP.Where, count: Int? = nil)
+    throws(TernError) -> Popped<[Bytes]>?
+  { try run(.lmpop(keys: keys, where: `where`, count: count)) }
 
   /// Takes elements from the head of a list.
   ///
@@ -195,9 +202,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   /// This is the command `RPOPLPUSH`, available since Redis 1.2.0. Complexity: O(1).
   /// Deprecated since 6.2.0, and replaced by `LMOVE` from `RIGHT` to `LEFT`.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func rpoplpush(
-    source: some KeyspaceBytes, destination: some KeyspaceBytes
-  ) throws(TernError) -> Bytes? { try run(.rpoplpush(source: source, destination: destination)) }
+  @discardableResult public func rpoplpush(source: some KeyspaceBytes, destination: some KeyspaceBytes)
+    throws(TernError) -> Bytes?
+  { try run(.rpoplpush(source: source, destination: destination)) }
 
   /// Puts elements at the tail of a list.
   ///
@@ -216,209 +223,40 @@ extension KeyspaceWriting where Self: ~Copyable {
   { try run(.rpushx(key, elements: elements)) }
 }
 
-extension Node {
-  /// Moves an element between lists, and waits for one if there is none.
-  ///
-  /// This is the command `BLMOVE`, available since Redis 6.2.0. Complexity: O(1).
-  /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see
-  ///   <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func blmove(
-    source: some KeyspaceBytes, destination: some KeyspaceBytes, wherefrom: BLMOVE.Wherefrom, whereto: BLMOVE.Whereto,
-    timeout: Double
-  ) async throws -> Bytes? {
-    try await executeWaiting(
-      .init("BLMOVE").value(source).value(destination).part(wherefrom).part(whereto).value(timeout)
-    ).asOptionalBytes()
-  }
-
-  /// Takes elements from the first list that has any, and waits if none has.
-  ///
-  /// This is the command `BLMPOP`, available since Redis 7.0.0. Complexity: O(N + M): N keys, M elements returned.
-  /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see
-  ///   <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func blmpop(
-    timeout: Double, keys: [some KeyspaceBytes], `where`: BLMPOP.Where, count: Int? = nil
-  ) async throws -> Popped<[Bytes]>? {
-    try await executeWaiting(
-      .init("BLMPOP").value(timeout).value(keys.count).values(keys).part(`where`).part(count, after: "COUNT")
-    ).asPoppedElements()
-  }
-
-  /// Takes the first element of the first list that has any, and waits if none has.
-  ///
-  /// This is the command `BLPOP`, available since Redis 2.0.0. Complexity: O(N) in the keys.
-  /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see
-  ///   <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func blpop(keys: [some KeyspaceBytes], timeout: Double) async throws
-    -> Popped<Bytes>?
-  { try await executeWaiting(.init("BLPOP").values(keys).value(timeout)).asPoppedElement() }
-
-  /// Takes the last element of the first list that has any, and waits if none has.
-  ///
-  /// This is the command `BRPOP`, available since Redis 2.0.0. Complexity: O(N) in the keys.
-  /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see
-  ///   <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func brpop(keys: [some KeyspaceBytes], timeout: Double) async throws
-    -> Popped<Bytes>?
-  { try await executeWaiting(.init("BRPOP").values(keys).value(timeout)).asPoppedElement() }
-
-  /// Moves the last element of a list to the head of another, and waits for one if there is none.
-  ///
-  /// This is the command `BRPOPLPUSH`, available since Redis 2.2.0. Complexity: O(1).
-  /// Deprecated since 6.2.0, and replaced by `BLMOVE` from `RIGHT` to `LEFT`.
-  /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see
-  ///   <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func brpoplpush(
-    source: some KeyspaceBytes, destination: some KeyspaceBytes, timeout: Double
-  ) async throws -> Bytes? {
-    try await executeWaiting(.init("BRPOPLPUSH").value(source).value(destination).value(timeout)).asOptionalBytes()
-  }
-}
-
-extension Leader {
-  /// Returns the element at an index. This is the command `LINDEX`.
-  public func lindex(_ key: some KeyspaceBytes, index: Int) async throws -> Bytes? {
-    try await run(.lindex(key, index: index))
-  }
-  /// Puts an element before or after another. This is the command `LINSERT`.
-  @discardableResult public func linsert(
-    _ key: some KeyspaceBytes, `where`: LINSERT.Where, pivot: some KeyspaceBytes, element: some KeyspaceBytes
-  ) async throws -> Int { try await run(.linsert(key, where: `where`, pivot: pivot, element: element)) }
-  /// Counts the elements of a list. This is the command `LLEN`.
-  public func llen(_ key: some KeyspaceBytes) async throws -> Int { try await run(.llen(key)) }
-  /// Moves an element from an end of a list to an end of another. This is the command `LMOVE`.
-  @_disfavoredOverload @discardableResult public func lmove(
-    source: some KeyspaceBytes, destination: some KeyspaceBytes, wherefrom: LMOVE.Wherefrom, whereto: LMOVE.Whereto
-  ) async throws -> Bytes? {
-    try await run(.lmove(source: source, destination: destination, wherefrom: wherefrom, whereto: whereto))
-  }
-  /// Takes elements from the first list that has any. This is the command `LMPOP`.
-  @_disfavoredOverload @discardableResult public func lmpop(
-    keys: [some KeyspaceBytes], `where`: LMPOP.Where, count: Int? = nil
-  ) async throws -> Popped<[Bytes]>? { try await run(.lmpop(keys: keys, where: `where`, count: count)) }
-  /// Takes elements from the head of a list. This is the command `LPOP`.
-  @discardableResult public func lpop(_ key: some KeyspaceBytes, count: Int? = nil) async throws -> [Bytes] {
-    try await run(.lpop(key, count: count))
-  }
-  /// Finds where elements are in a list. This is the command `LPOS`.
-  public func lpos(
-    _ key: some KeyspaceBytes, element: some KeyspaceBytes, rank: Int? = nil, numMatches: Int? = nil, len: Int? = nil
-  ) async throws -> [Int] { try await run(.lpos(key, element: element, rank: rank, numMatches: numMatches, len: len)) }
-  /// Puts elements at the head of a list. This is the command `LPUSH`.
-  @discardableResult public func lpush(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) async throws -> Int {
-    try await run(.lpush(key, elements: elements))
-  }
-  /// Puts elements at the head of a list, if it exists. This is the command `LPUSHX`.
-  @discardableResult public func lpushx(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) async throws -> Int {
-    try await run(.lpushx(key, elements: elements))
-  }
-  /// Returns a part of a list. This is the command `LRANGE`.
-  public func lrange(_ key: some KeyspaceBytes, start: Int, stop: Int) async throws -> [Bytes] {
-    try await run(.lrange(key, start: start, stop: stop))
-  }
-  /// Removes the elements that equal a value. This is the command `LREM`.
-  @discardableResult public func lrem(_ key: some KeyspaceBytes, count: Int, element: some KeyspaceBytes) async throws
-    -> Int
-  { try await run(.lrem(key, count: count, element: element)) }
-  /// Replaces the element at an index. This is the command `LSET`.
-  public func lset(_ key: some KeyspaceBytes, index: Int, element: some KeyspaceBytes) async throws {
-    try await run(.lset(key, index: index, element: element))
-  }
-  /// Removes all but a part of a list. This is the command `LTRIM`.
-  public func ltrim(_ key: some KeyspaceBytes, start: Int, stop: Int) async throws {
-    try await run(.ltrim(key, start: start, stop: stop))
-  }
-  /// Takes elements from the tail of a list. This is the command `RPOP`.
-  @discardableResult public func rpop(_ key: some KeyspaceBytes, count: Int? = nil) async throws -> [Bytes] {
-    try await run(.rpop(key, count: count))
-  }
-  /// Moves the last element of a list to the head of another. This is the command `RPOPLPUSH`.
-  @_disfavoredOverload @discardableResult public func rpoplpush(
-    source: some KeyspaceBytes, destination: some KeyspaceBytes
-  ) async throws -> Bytes? { try await run(.rpoplpush(source: source, destination: destination)) }
-  /// Puts elements at the tail of a list. This is the command `RPUSH`.
-  @discardableResult public func rpush(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) async throws -> Int {
-    try await run(.rpush(key, elements: elements))
-  }
-  /// Puts elements at the tail of a list, if it exists. This is the command `RPUSHX`.
-  @discardableResult public func rpushx(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) async throws -> Int {
-    try await run(.rpushx(key, elements: elements))
-  }
-}
-
-extension KeyspaceLeading {
-  /// Moves an element between lists, and waits for one if there is none. This is the command `BLMOVE`. See
-  /// <doc:Messages#Wait-for-elements>.
-  @_disfavoredOverload @discardableResult public func blmove(
-    source: some KeyspaceBytes, destination: some KeyspaceBytes, wherefrom: BLMOVE.Wherefrom, whereto: BLMOVE.Whereto,
-    timeout: Double
-  ) async throws -> Bytes? {
-    try await executeWaiting(
-      .init("BLMOVE").value(source).value(destination).part(wherefrom).part(whereto).value(timeout)
-    ).asOptionalBytes()
-  }
-  /// Takes elements from the first list that has any, and waits if none has. This is the command `BLMPOP`. See
-  /// <doc:Messages#Wait-for-elements>.
-  @_disfavoredOverload @discardableResult public func blmpop(
-    timeout: Double, keys: [some KeyspaceBytes], `where`: BLMPOP.Where, count: Int? = nil
-  ) async throws -> Popped<[Bytes]>? {
-    try await executeWaiting(
-      .init("BLMPOP").value(timeout).value(keys.count).values(keys).part(`where`).part(count, after: "COUNT")
-    ).asPoppedElements()
-  }
-  /// Takes the first element of the first list that has any, and waits if none has. This is the command `BLPOP`. See
-  /// <doc:Messages#Wait-for-elements>.
-  @_disfavoredOverload @discardableResult public func blpop(keys: [some KeyspaceBytes], timeout: Double) async throws
-    -> Popped<Bytes>?
-  { try await executeWaiting(.init("BLPOP").values(keys).value(timeout)).asPoppedElement() }
-  /// Takes the last element of the first list that has any, and waits if none has. This is the command `BRPOP`. See
-  /// <doc:Messages#Wait-for-elements>.
-  @_disfavoredOverload @discardableResult public func brpop(keys: [some KeyspaceBytes], timeout: Double) async throws
-    -> Popped<Bytes>?
-  { try await executeWaiting(.init("BRPOP").values(keys).value(timeout)).asPoppedElement() }
-  /// Moves the last element of a list to the head of another, and waits for one if there is none. This is the command
-  /// `BRPOPLPUSH`. See <doc:Messages#Wait-for-elements>.
-  @_disfavoredOverload @discardableResult public func brpoplpush(
-    source: some KeyspaceBytes, destination: some KeyspaceBytes, timeout: Double
-  ) async throws -> Bytes? {
-    try await executeWaiting(.init("BRPOPLPUSH").value(source).value(destination).value(timeout)).asOptionalBytes()
-  }
-}
-
 extension KeyspaceCommand {
   /// Returns the element at an index. This is the command `LINDEX`.
-  @_disfavoredOverload public static func lindex(_ key: some KeyspaceBytes, index: Int) -> Self where Value == Bytes? {
+  public static func lindex(_ key: some KeyspaceBytes, index: Int) -> Self where Value == Bytes? {
     Self(.init("LINDEX").value(key).value(index)) { try $0.asOptionalBytes() }
   }
   /// Puts an element before or after another. This is the command `LINSERT`.
-  @_disfavoredOverload public static func linsert(
+  public static func linsert(
     _ key: some KeyspaceBytes, `where`: LINSERT.Where, pivot: some KeyspaceBytes, element: some KeyspaceBytes
   ) -> Self where Value == Int {
     Self(.init("LINSERT").value(key).part(`where`).value(pivot).value(element)) { try $0.asInteger() }
   }
   /// Counts the elements of a list. This is the command `LLEN`.
-  @_disfavoredOverload public static func llen(_ key: some KeyspaceBytes) -> Self where Value == Int {
+  public static func llen(_ key: some KeyspaceBytes) -> Self where Value == Int {
     Self(.init("LLEN").value(key)) { try $0.asInteger() }
   }
   /// Moves an element from an end of a list to an end of another. This is the command `LMOVE`.
-  @_disfavoredOverload public static func lmove(
+  public static func lmove(
     source: some KeyspaceBytes, destination: some KeyspaceBytes, wherefrom: LMOVE.Wherefrom, whereto: LMOVE.Whereto
   ) -> Self where Value == Bytes? {
     Self(.init("LMOVE").value(source).value(destination).part(wherefrom).part(whereto)) { try $0.asOptionalBytes() }
   }
   /// Takes elements from the first list that has any. This is the command `LMPOP`.
-  @_disfavoredOverload public static func lmpop(keys: [some KeyspaceBytes], `where`: LMPOP.Where, count: Int? = nil)
-    -> Self where Value == Popped<[Bytes]>?
-  {
+  public static func lmpop(keys: [some KeyspaceBytes], `where`: LMPOP.Where, count: Int? = nil) -> Self
+  where Value == Popped<[Bytes]>? {
     Self(.init("LMPOP").value(keys.count).values(keys).part(`where`).part(count, after: "COUNT")) {
       try $0.asPoppedElements()
     }
   }
   /// Takes elements from the head of a list. This is the command `LPOP`.
-  @_disfavoredOverload public static func lpop(_ key: some KeyspaceBytes, count: Int? = nil) -> Self
-  where Value == [Bytes] { Self(.init("LPOP").value(key).part(count)) { try $0.asElements() } }
+  public static func lpop(_ key: some KeyspaceBytes, count: Int? = nil) -> Self where Value == [Bytes] {
+    Self(.init("LPOP").value(key).part(count)) { try $0.asElements() }
+  }
   /// Finds where elements are in a list. This is the command `LPOS`.
-  @_disfavoredOverload public static func lpos(
+  public static func lpos(
     _ key: some KeyspaceBytes, element: some KeyspaceBytes, rank: Int? = nil, numMatches: Int? = nil, len: Int? = nil
   ) -> Self where Value == [Int] {
     Self(
@@ -427,35 +265,40 @@ extension KeyspaceCommand {
     ) { try $0.asIntegers() }
   }
   /// Puts elements at the head of a list. This is the command `LPUSH`.
-  @_disfavoredOverload public static func lpush(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) -> Self
-  where Value == Int { Self(.init("LPUSH").value(key).values(elements)) { try $0.asInteger() } }
+  public static func lpush(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) -> Self where Value == Int {
+    Self(.init("LPUSH").value(key).values(elements)) { try $0.asInteger() }
+  }
   /// Puts elements at the head of a list, if it exists. This is the command `LPUSHX`.
-  @_disfavoredOverload public static func lpushx(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) -> Self
-  where Value == Int { Self(.init("LPUSHX").value(key).values(elements)) { try $0.asInteger() } }
+  public static func lpushx(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) -> Self where Value == Int {
+    Self(.init("LPUSHX").value(key).values(elements)) { try $0.asInteger() }
+  }
   /// Returns a part of a list. This is the command `LRANGE`.
-  @_disfavoredOverload public static func lrange(_ key: some KeyspaceBytes, start: Int, stop: Int) -> Self
-  where Value == [Bytes] { Self(.init("LRANGE").value(key).value(start).value(stop)) { try $0.asBytesArray() } }
+  public static func lrange(_ key: some KeyspaceBytes, start: Int, stop: Int) -> Self where Value == [Bytes] {
+    Self(.init("LRANGE").value(key).value(start).value(stop)) { try $0.asBytesArray() }
+  }
   /// Removes the elements that equal a value. This is the command `LREM`.
-  @_disfavoredOverload public static func lrem(_ key: some KeyspaceBytes, count: Int, element: some KeyspaceBytes)
-    -> Self where Value == Int
-  { Self(.init("LREM").value(key).value(count).value(element)) { try $0.asInteger() } }
+  public static func lrem(_ key: some KeyspaceBytes, count: Int, element: some KeyspaceBytes) -> Self
+  where Value == Int { Self(.init("LREM").value(key).value(count).value(element)) { try $0.asInteger() } }
   /// Replaces the element at an index. This is the command `LSET`.
-  @_disfavoredOverload public static func lset(_ key: some KeyspaceBytes, index: Int, element: some KeyspaceBytes)
-    -> Self where Value == Void
-  { Self(.init("LSET").value(key).value(index).value(element)) { _ in } }
+  public static func lset(_ key: some KeyspaceBytes, index: Int, element: some KeyspaceBytes) -> Self
+  where Value == Void { Self(.init("LSET").value(key).value(index).value(element)) { _ in } }
   /// Removes all but a part of a list. This is the command `LTRIM`.
-  @_disfavoredOverload public static func ltrim(_ key: some KeyspaceBytes, start: Int, stop: Int) -> Self
-  where Value == Void { Self(.init("LTRIM").value(key).value(start).value(stop)) { _ in } }
+  public static func ltrim(_ key: some KeyspaceBytes, start: Int, stop: Int) -> Self where Value == Void {
+    Self(.init("LTRIM").value(key).value(start).value(stop)) { _ in }
+  }
   /// Takes elements from the tail of a list. This is the command `RPOP`.
-  @_disfavoredOverload public static func rpop(_ key: some KeyspaceBytes, count: Int? = nil) -> Self
-  where Value == [Bytes] { Self(.init("RPOP").value(key).part(count)) { try $0.asElements() } }
+  public static func rpop(_ key: some KeyspaceBytes, count: Int? = nil) -> Self where Value == [Bytes] {
+    Self(.init("RPOP").value(key).part(count)) { try $0.asElements() }
+  }
   /// Moves the last element of a list to the head of another. This is the command `RPOPLPUSH`.
-  @_disfavoredOverload public static func rpoplpush(source: some KeyspaceBytes, destination: some KeyspaceBytes) -> Self
+  public static func rpoplpush(source: some KeyspaceBytes, destination: some KeyspaceBytes) -> Self
   where Value == Bytes? { Self(.init("RPOPLPUSH").value(source).value(destination)) { try $0.asOptionalBytes() } }
   /// Puts elements at the tail of a list. This is the command `RPUSH`.
-  @_disfavoredOverload public static func rpush(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) -> Self
-  where Value == Int { Self(.init("RPUSH").value(key).values(elements)) { try $0.asInteger() } }
+  public static func rpush(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) -> Self where Value == Int {
+    Self(.init("RPUSH").value(key).values(elements)) { try $0.asInteger() }
+  }
   /// Puts elements at the tail of a list, if it exists. This is the command `RPUSHX`.
-  @_disfavoredOverload public static func rpushx(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) -> Self
-  where Value == Int { Self(.init("RPUSHX").value(key).values(elements)) { try $0.asInteger() } }
+  public static func rpushx(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) -> Self where Value == Int {
+    Self(.init("RPUSHX").value(key).values(elements)) { try $0.asInteger() }
+  }
 }

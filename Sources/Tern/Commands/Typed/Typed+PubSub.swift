@@ -59,35 +59,6 @@ extension KeyspaceWriting where Self: ~Copyable {
   { try run(.spublish(shardchannel: shardchannel, message: message)) }
 }
 
-extension Leader {
-  /// Sends a message to a channel. This is the command `PUBLISH`.
-  @discardableResult public func publish(channel: some KeyspaceBytes, message: some KeyspaceBytes) async throws -> Int {
-    try await run(.publish(channel: channel, message: message))
-  }
-  /// Lists the channels that have subscribers. This is the command `PUBSUB CHANNELS`.
-  public func pubsubChannels(pattern: Bytes? = nil) async throws -> [Bytes] {
-    try await run(.pubsubChannels(pattern: pattern))
-  }
-  /// Counts the patterns that somebody listens to. This is the command `PUBSUB NUMPAT`.
-  public func pubsubNumpat() async throws -> Int { try await run(.pubsubNumpat()) }
-  /// Counts the subscribers of channels. This is the command `PUBSUB NUMSUB`.
-  public func pubsubNumsub(channels: [Bytes] = []) async throws -> [Bytes: Int] {
-    try await run(.pubsubNumsub(channels: channels))
-  }
-  /// Lists the shard channels that have subscribers. This is the command `PUBSUB SHARDCHANNELS`.
-  public func pubsubShardchannels(pattern: Bytes? = nil) async throws -> [Bytes] {
-    try await run(.pubsubShardchannels(pattern: pattern))
-  }
-  /// Counts the subscribers of shard channels. This is the command `PUBSUB SHARDNUMSUB`.
-  public func pubsubShardnumsub(shardchannels: [Bytes] = []) async throws -> [Bytes: Int] {
-    try await run(.pubsubShardnumsub(shardchannels: shardchannels))
-  }
-  /// Sends a message to a shard channel. This is the command `SPUBLISH`.
-  @discardableResult public func spublish(shardchannel: some KeyspaceBytes, message: some KeyspaceBytes) async throws
-    -> Int
-  { try await run(.spublish(shardchannel: shardchannel, message: message)) }
-}
-
 extension KeyspaceCommand {
   /// Sends a message to a channel. This is the command `PUBLISH`.
   public static func publish(channel: some KeyspaceBytes, message: some KeyspaceBytes) -> Self where Value == Int {

@@ -3,36 +3,39 @@
 /// The types of the options that the command `FUNCTION FLUSH` takes.
 public enum FUNCTIONFLUSH {
   /// A choice between these options of `FUNCTION FLUSH`: `ASYNC | SYNC`.
-  public enum FlushType: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct FlushType: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Asks the server to free the memory in the background. This is `ASYNC` in the syntax of `FUNCTION FLUSH`.
-    case async = "ASYNC"
+    public static let async = Self(word: "ASYNC")
     /// Asks the server to free the memory before it replies. This is `SYNC` in the syntax of `FUNCTION FLUSH`.
-    case sync = "SYNC"
+    public static let sync = Self(word: "SYNC")
   }
 }
 
 /// The types of the options that the command `FUNCTION RESTORE` takes.
 public enum FUNCTIONRESTORE {
   /// A choice between these options of `FUNCTION RESTORE`: `FLUSH | APPEND | REPLACE`.
-  public enum Policy: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Policy: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Removes all existing libraries first. This is `FLUSH` in the syntax of `FUNCTION RESTORE`.
-    case flush = "FLUSH"
+    public static let flush = Self(word: "FLUSH")
     /// Adds the libraries, and fails if a name is already taken. This is `APPEND` in the syntax of `FUNCTION RESTORE`.
-    case append = "APPEND"
+    public static let append = Self(word: "APPEND")
     /// Adds the libraries, and replaces existing libraries with the same names. This is `REPLACE` in the syntax of
     /// `FUNCTION RESTORE`.
-    case replace = "REPLACE"
+    public static let replace = Self(word: "REPLACE")
   }
 }
 
 /// The types of the options that the command `SCRIPT FLUSH` takes.
 public enum SCRIPTFLUSH {
   /// A choice between these options of `SCRIPT FLUSH`: `ASYNC | SYNC`.
-  public enum FlushType: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct FlushType: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Asks the server to free the memory in the background. This is `ASYNC` in the syntax of `SCRIPT FLUSH`.
-    case async = "ASYNC"
+    public static let async = Self(word: "ASYNC")
     /// Asks the server to free the memory before it replies. This is `SYNC` in the syntax of `SCRIPT FLUSH`.
-    case sync = "SYNC"
+    public static let sync = Self(word: "SYNC")
   }
 }
 
@@ -41,25 +44,25 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// This is the command `EVAL_RO`, available since Redis 7.0.0. Complexity: Depends on what it runs.
   /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload public func evalRo(script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
-    throws(TernError) -> Reply
-  { try run(.evalRo(script: script, keys: keys, args: args)) }
+  public func evalRo(script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) throws(TernError) -> Reply {
+    try run(.evalRo(script: script, keys: keys, args: args))
+  }
 
   /// Runs a script that the server has and that only reads, by its SHA1.
   ///
   /// This is the command `EVALSHA_RO`, available since Redis 7.0.0. Complexity: Depends on what it runs.
   /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload public func evalshaRo(sha1: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
-    throws(TernError) -> Reply
-  { try run(.evalshaRo(sha1: sha1, keys: keys, args: args)) }
+  public func evalshaRo(sha1: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) throws(TernError) -> Reply {
+    try run(.evalshaRo(sha1: sha1, keys: keys, args: args))
+  }
 
   /// Calls a function that only reads.
   ///
   /// This is the command `FCALL_RO`, available since Redis 7.0.0. Complexity: Depends on what it runs.
   /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload public func fcallRo(function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
-    throws(TernError) -> Reply
-  { try run(.fcallRo(function: function, keys: keys, args: args)) }
+  public func fcallRo(function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) throws(TernError) -> Reply {
+    try run(.fcallRo(function: function, keys: keys, args: args))
+  }
 
   /// All libraries as bytes for `FUNCTION RESTORE`.
   ///
@@ -109,25 +112,25 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// This is the command `EVAL`, available since Redis 2.6.0. Complexity: Depends on what it runs.
   /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func eval(
-    script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []
-  ) throws(TernError) -> Reply { try run(.eval(script: script, keys: keys, args: args)) }
+  @discardableResult public func eval(script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
+    throws(TernError) -> Reply
+  { try run(.eval(script: script, keys: keys, args: args)) }
 
   /// Runs a script that the server has, by its SHA1.
   ///
   /// This is the command `EVALSHA`, available since Redis 2.6.0. Complexity: Depends on what it runs.
   /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func evalsha(
-    sha1: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []
-  ) throws(TernError) -> Reply { try run(.evalsha(sha1: sha1, keys: keys, args: args)) }
+  @discardableResult public func evalsha(sha1: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
+    throws(TernError) -> Reply
+  { try run(.evalsha(sha1: sha1, keys: keys, args: args)) }
 
   /// Calls a function.
   ///
   /// This is the command `FCALL`, available since Redis 7.0.0. Complexity: Depends on what it runs.
   /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func fcall(
-    function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []
-  ) throws(TernError) -> Reply { try run(.fcall(function: function, keys: keys, args: args)) }
+  @discardableResult public func fcall(function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
+    throws(TernError) -> Reply
+  { try run(.fcall(function: function, keys: keys, args: args)) }
 
   /// Removes a library.
   ///
@@ -162,94 +165,25 @@ extension KeyspaceWriting where Self: ~Copyable {
   { try run(.functionRestore(serializedValue: serializedValue, policy: policy)) }
 }
 
-extension Leader {
-  /// Runs a script. This is the command `EVAL`.
-  @_disfavoredOverload @discardableResult public func eval(
-    script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []
-  ) async throws -> Reply { try await run(.eval(script: script, keys: keys, args: args)) }
-  /// Runs a script that only reads. This is the command `EVAL_RO`.
-  @_disfavoredOverload public func evalRo(script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
-    async throws -> Reply
-  { try await run(.evalRo(script: script, keys: keys, args: args)) }
-  /// Runs a script that the server has, by its SHA1. This is the command `EVALSHA`.
-  @_disfavoredOverload @discardableResult public func evalsha(
-    sha1: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []
-  ) async throws -> Reply { try await run(.evalsha(sha1: sha1, keys: keys, args: args)) }
-  /// Runs a script that the server has and that only reads, by its SHA1. This is the command `EVALSHA_RO`.
-  @_disfavoredOverload public func evalshaRo(sha1: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
-    async throws -> Reply
-  { try await run(.evalshaRo(sha1: sha1, keys: keys, args: args)) }
-  /// Calls a function. This is the command `FCALL`.
-  @_disfavoredOverload @discardableResult public func fcall(
-    function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []
-  ) async throws -> Reply { try await run(.fcall(function: function, keys: keys, args: args)) }
-  /// Calls a function that only reads. This is the command `FCALL_RO`.
-  @_disfavoredOverload public func fcallRo(function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
-    async throws -> Reply
-  { try await run(.fcallRo(function: function, keys: keys, args: args)) }
-  /// Removes a library. This is the command `FUNCTION DELETE`.
-  public func functionDelete(libraryName: some KeyspaceBytes) async throws {
-    try await run(.functionDelete(libraryName: libraryName))
-  }
-  /// All libraries as bytes for `FUNCTION RESTORE`. This is the command `FUNCTION DUMP`.
-  public func functionDump() async throws -> Bytes { try await run(.functionDump()) }
-  /// Removes all libraries. This is the command `FUNCTION FLUSH`.
-  public func functionFlush(flushType: FUNCTIONFLUSH.FlushType? = nil) async throws {
-    try await run(.functionFlush(flushType: flushType))
-  }
-  /// Lists the libraries. This is the command `FUNCTION LIST`.
-  public func functionList(libraryNamePattern: Bytes? = nil, withcode: Bool = false) async throws
-    -> [FunctionLibraryInfo]
-  { try await run(.functionList(libraryNamePattern: libraryNamePattern, withcode: withcode)) }
-  /// Adds a library. This is the command `FUNCTION LOAD`.
-  @discardableResult public func functionLoad(replace: Bool = false, functionCode: some KeyspaceBytes) async throws
-    -> Bytes
-  { try await run(.functionLoad(replace: replace, functionCode: functionCode)) }
-  /// Adds the libraries of a dump. This is the command `FUNCTION RESTORE`.
-  public func functionRestore(serializedValue: some KeyspaceBytes, policy: FUNCTIONRESTORE.Policy? = nil) async throws {
-    try await run(.functionRestore(serializedValue: serializedValue, policy: policy))
-  }
-  /// Says which scripts the server has. This is the command `SCRIPT EXISTS`.
-  public func scriptExists(sha1s: [some KeyspaceBytes]) async throws -> [Int] {
-    try await run(.scriptExists(sha1s: sha1s))
-  }
-  /// Forgets all scripts. This is the command `SCRIPT FLUSH`.
-  public func scriptFlush(flushType: SCRIPTFLUSH.FlushType? = nil) async throws {
-    try await run(.scriptFlush(flushType: flushType))
-  }
-  /// Keeps a script under its SHA1. This is the command `SCRIPT LOAD`.
-  public func scriptLoad(script: some KeyspaceBytes) async throws -> Bytes {
-    try await run(.scriptLoad(script: script))
-  }
-  /// The text of a script that the server has, by its SHA1. This is the command `SCRIPT SHOW`.
-  public func scriptShow(sha1: some KeyspaceBytes) async throws -> Bytes { try await run(.scriptShow(sha1: sha1)) }
-}
-
 extension KeyspaceCommand {
   /// Runs a script. This is the command `EVAL`.
-  @_disfavoredOverload public static func eval(script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
-    -> Self where Value == Reply
-  { Self(.init("EVAL").value(script).value(keys.count).parts(keys).parts(args)) { $0 } }
+  public static func eval(script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) -> Self
+  where Value == Reply { Self(.init("EVAL").value(script).value(keys.count).parts(keys).parts(args)) { $0 } }
   /// Runs a script that only reads. This is the command `EVAL_RO`.
-  @_disfavoredOverload public static func evalRo(script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
-    -> Self where Value == Reply
-  { Self(.init("EVAL_RO").value(script).value(keys.count).parts(keys).parts(args)) { $0 } }
+  public static func evalRo(script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) -> Self
+  where Value == Reply { Self(.init("EVAL_RO").value(script).value(keys.count).parts(keys).parts(args)) { $0 } }
   /// Runs a script that the server has, by its SHA1. This is the command `EVALSHA`.
-  @_disfavoredOverload public static func evalsha(sha1: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
-    -> Self where Value == Reply
-  { Self(.init("EVALSHA").value(sha1).value(keys.count).parts(keys).parts(args)) { $0 } }
+  public static func evalsha(sha1: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) -> Self
+  where Value == Reply { Self(.init("EVALSHA").value(sha1).value(keys.count).parts(keys).parts(args)) { $0 } }
   /// Runs a script that the server has and that only reads, by its SHA1. This is the command `EVALSHA_RO`.
-  @_disfavoredOverload public static func evalshaRo(sha1: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
-    -> Self where Value == Reply
-  { Self(.init("EVALSHA_RO").value(sha1).value(keys.count).parts(keys).parts(args)) { $0 } }
+  public static func evalshaRo(sha1: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) -> Self
+  where Value == Reply { Self(.init("EVALSHA_RO").value(sha1).value(keys.count).parts(keys).parts(args)) { $0 } }
   /// Calls a function. This is the command `FCALL`.
-  @_disfavoredOverload public static func fcall(function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
-    -> Self where Value == Reply
-  { Self(.init("FCALL").value(function).value(keys.count).parts(keys).parts(args)) { $0 } }
+  public static func fcall(function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) -> Self
+  where Value == Reply { Self(.init("FCALL").value(function).value(keys.count).parts(keys).parts(args)) { $0 } }
   /// Calls a function that only reads. This is the command `FCALL_RO`.
-  @_disfavoredOverload public static func fcallRo(function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
-    -> Self where Value == Reply
-  { Self(.init("FCALL_RO").value(function).value(keys.count).parts(keys).parts(args)) { $0 } }
+  public static func fcallRo(function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) -> Self
+  where Value == Reply { Self(.init("FCALL_RO").value(function).value(keys.count).parts(keys).parts(args)) { $0 } }
   /// Removes a library. This is the command `FUNCTION DELETE`.
   public static func functionDelete(libraryName: some KeyspaceBytes) -> Self where Value == Void {
     Self(.init("FUNCTION").word("DELETE").value(libraryName)) { _ in }

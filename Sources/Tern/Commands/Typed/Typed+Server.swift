@@ -9,22 +9,24 @@
 /// The types of the options that the command `FLUSHALL` takes.
 public enum FLUSHALL {
   /// A choice between these options of `FLUSHALL`: `ASYNC | SYNC`.
-  public enum FlushType: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct FlushType: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Asks the server to free the memory in the background. This is `ASYNC` in the syntax of `FLUSHALL`.
-    case async = "ASYNC"
+    public static let async = Self(word: "ASYNC")
     /// Asks the server to free the memory before it replies. This is `SYNC` in the syntax of `FLUSHALL`.
-    case sync = "SYNC"
+    public static let sync = Self(word: "SYNC")
   }
 }
 
 /// The types of the options that the command `FLUSHDB` takes.
 public enum FLUSHDB {
   /// A choice between these options of `FLUSHDB`: `ASYNC | SYNC`.
-  public enum FlushType: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct FlushType: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Asks the server to free the memory in the background. This is `ASYNC` in the syntax of `FLUSHDB`.
-    case async = "ASYNC"
+    public static let async = Self(word: "ASYNC")
     /// Asks the server to free the memory before it replies. This is `SYNC` in the syntax of `FLUSHDB`.
-    case sync = "SYNC"
+    public static let sync = Self(word: "SYNC")
   }
 }
 
@@ -84,31 +86,6 @@ extension KeyspaceWriting where Self: ~Copyable {
   public func swapdb(index1: Int, index2: Int) throws(TernError) { try run(.swapdb(index1: index1, index2: index2)) }
 }
 
-extension Leader {
-  /// Counts the keys of the selected database. This is the command `DBSIZE`.
-  public func dbsize() async throws -> Int { try await run(.dbsize()) }
-  /// Removes all keys of all databases. This is the command `FLUSHALL`.
-  public func flushall(flushType: FLUSHALL.FlushType? = nil) async throws {
-    try await run(.flushall(flushType: flushType))
-  }
-  /// Removes all keys of the selected database. This is the command `FLUSHDB`.
-  public func flushdb(flushType: FLUSHDB.FlushType? = nil) async throws {
-    try await run(.flushdb(flushType: flushType))
-  }
-  /// Figures and facts about this server, by section. This is the command `INFO`.
-  public func info(sections: [Bytes] = []) async throws -> Bytes { try await run(.info(sections: sections)) }
-  /// Draws a piece of art, and tells the version. This is the command `LOLWUT`.
-  public func lolwut(version: Int? = nil) async throws -> Bytes { try await run(.lolwut(version: version)) }
-  /// Estimates the bytes that a key and its value take. This is the command `MEMORY USAGE`.
-  public func memoryUsage(_ key: some KeyspaceBytes, count: Int? = nil) async throws -> Int? {
-    try await run(.memoryUsage(key, count: count))
-  }
-  /// Exchanges two databases. This is the command `SWAPDB`.
-  public func swapdb(index1: Int, index2: Int) async throws { try await run(.swapdb(index1: index1, index2: index2)) }
-  /// Answers the time of day. This is the command `TIME`.
-  public func time() async throws -> Date { try await run(.time()) }
-}
-
 extension KeyspaceCommand {
   /// Counts the keys of the selected database. This is the command `DBSIZE`.
   public static func dbsize() -> Self where Value == Int { Self(.init("DBSIZE")) { try $0.asInteger() } }
@@ -129,8 +106,7 @@ extension KeyspaceCommand {
     Self(.init("LOLWUT").part(version, after: "VERSION")) { try $0.asBytes() }
   }
   /// Estimates the bytes that a key and its value take. This is the command `MEMORY USAGE`.
-  @_disfavoredOverload public static func memoryUsage(_ key: some KeyspaceBytes, count: Int? = nil) -> Self
-  where Value == Int? {
+  public static func memoryUsage(_ key: some KeyspaceBytes, count: Int? = nil) -> Self where Value == Int? {
     Self(.init("MEMORY").word("USAGE").value(key).part(count, after: "SAMPLES")) { try $0.asOptionalInteger() }
   }
   /// Exchanges two databases. This is the command `SWAPDB`.

@@ -11,7 +11,7 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// This is the command `SDIFF`, available since Redis 1.0.0. Complexity: O(N) in the members of all sets.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload public func sdiff(keys: [some KeyspaceBytes]) throws(TernError) -> [Bytes] {
+  public func sdiff(keys: [some KeyspaceBytes]) throws(TernError) -> [Bytes] {
     try run(.sdiff(keys: keys))
   }
 
@@ -20,7 +20,7 @@ extension KeyspaceReading where Self: ~Copyable {
   /// This is the command `SINTER`, available since Redis 1.0.0. Complexity: O(N*M): N members of the smallest set, M
   /// sets.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload public func sinter(keys: [some KeyspaceBytes]) throws(TernError) -> [Bytes] {
+  public func sinter(keys: [some KeyspaceBytes]) throws(TernError) -> [Bytes] {
     try run(.sinter(keys: keys))
   }
 
@@ -29,7 +29,7 @@ extension KeyspaceReading where Self: ~Copyable {
   /// This is the command `SINTERCARD`, available since Redis 7.0.0. Complexity: O(N*M): N members of the smallest set,
   /// M sets.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload public func sintercard(keys: [some KeyspaceBytes], limit: Int? = nil) throws(TernError) -> Int {
+  public func sintercard(keys: [some KeyspaceBytes], limit: Int? = nil) throws(TernError) -> Int {
     try run(.sintercard(keys: keys, limit: limit))
   }
 
@@ -75,7 +75,7 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// This is the command `SUNION`, available since Redis 1.0.0. Complexity: O(N) in the members of all sets.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload public func sunion(keys: [some KeyspaceBytes]) throws(TernError) -> [Bytes] {
+  public func sunion(keys: [some KeyspaceBytes]) throws(TernError) -> [Bytes] {
     try run(.sunion(keys: keys))
   }
 }
@@ -92,7 +92,7 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// This is the command `SDIFFSTORE`, available since Redis 1.0.0. Complexity: O(N) in the members of all sets.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func sdiffstore(
+  @discardableResult public func sdiffstore(
     destination: some KeyspaceBytes, keys: [some KeyspaceBytes]
   ) throws(TernError) -> Int { try run(.sdiffstore(destination: destination, keys: keys)) }
 
@@ -101,7 +101,7 @@ extension KeyspaceWriting where Self: ~Copyable {
   /// This is the command `SINTERSTORE`, available since Redis 1.0.0. Complexity: O(N*M): N members of the smallest set,
   /// M sets.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func sinterstore(
+  @discardableResult public func sinterstore(
     destination: some KeyspaceBytes, keys: [some KeyspaceBytes]
   ) throws(TernError) -> Int { try run(.sinterstore(destination: destination, keys: keys)) }
 
@@ -109,7 +109,7 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// This is the command `SMOVE`, available since Redis 1.0.0. Complexity: O(1).
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func smove(
+  @discardableResult public func smove(
     source: some KeyspaceBytes, destination: some KeyspaceBytes, member: some KeyspaceBytes
   ) throws(TernError) -> Int { try run(.smove(source: source, destination: destination, member: member)) }
 
@@ -132,134 +132,67 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// This is the command `SUNIONSTORE`, available since Redis 1.0.0. Complexity: O(N) in the members of all sets.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func sunionstore(
+  @discardableResult public func sunionstore(
     destination: some KeyspaceBytes, keys: [some KeyspaceBytes]
   ) throws(TernError) -> Int { try run(.sunionstore(destination: destination, keys: keys)) }
 }
 
-extension Leader {
-  /// Adds members to a set. This is the command `SADD`.
-  @discardableResult public func sadd(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) async throws -> Int {
-    try await run(.sadd(key, members: members))
-  }
-  /// Counts the members of a set. This is the command `SCARD`.
-  public func scard(_ key: some KeyspaceBytes) async throws -> Int { try await run(.scard(key)) }
-  /// Returns the members of the first set that no other has. This is the command `SDIFF`.
-  @_disfavoredOverload public func sdiff(keys: [some KeyspaceBytes]) async throws -> [Bytes] {
-    try await run(.sdiff(keys: keys))
-  }
-  /// Keeps the members of the first set that no other has. This is the command `SDIFFSTORE`.
-  @_disfavoredOverload @discardableResult public func sdiffstore(
-    destination: some KeyspaceBytes, keys: [some KeyspaceBytes]
-  ) async throws -> Int { try await run(.sdiffstore(destination: destination, keys: keys)) }
-  /// Returns the members that all sets have. This is the command `SINTER`.
-  @_disfavoredOverload public func sinter(keys: [some KeyspaceBytes]) async throws -> [Bytes] {
-    try await run(.sinter(keys: keys))
-  }
-  /// Counts the members that all sets have. This is the command `SINTERCARD`.
-  @_disfavoredOverload public func sintercard(keys: [some KeyspaceBytes], limit: Int? = nil) async throws -> Int {
-    try await run(.sintercard(keys: keys, limit: limit))
-  }
-  /// Keeps the members that all sets have. This is the command `SINTERSTORE`.
-  @_disfavoredOverload @discardableResult public func sinterstore(
-    destination: some KeyspaceBytes, keys: [some KeyspaceBytes]
-  ) async throws -> Int { try await run(.sinterstore(destination: destination, keys: keys)) }
-  /// Tells whether a set has a member. This is the command `SISMEMBER`.
-  public func sismember(_ key: some KeyspaceBytes, member: some KeyspaceBytes) async throws -> Int {
-    try await run(.sismember(key, member: member))
-  }
-  /// Returns all members of a set. This is the command `SMEMBERS`.
-  public func smembers(_ key: some KeyspaceBytes) async throws -> [Bytes] { try await run(.smembers(key)) }
-  /// Tells which of the given members a set has. This is the command `SMISMEMBER`.
-  public func smismember(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) async throws -> [Int] {
-    try await run(.smismember(key, members: members))
-  }
-  /// Moves a member from a set to another. This is the command `SMOVE`.
-  @_disfavoredOverload @discardableResult public func smove(
-    source: some KeyspaceBytes, destination: some KeyspaceBytes, member: some KeyspaceBytes
-  ) async throws -> Int { try await run(.smove(source: source, destination: destination, member: member)) }
-  /// Takes members of a set by chance. This is the command `SPOP`.
-  @discardableResult public func spop(_ key: some KeyspaceBytes, count: Int? = nil) async throws -> [Bytes] {
-    try await run(.spop(key, count: count))
-  }
-  /// Returns members of a set by chance. This is the command `SRANDMEMBER`.
-  public func srandmember(_ key: some KeyspaceBytes, count: Int? = nil) async throws -> [Bytes] {
-    try await run(.srandmember(key, count: count))
-  }
-  /// Removes members of a set. This is the command `SREM`.
-  @discardableResult public func srem(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) async throws -> Int {
-    try await run(.srem(key, members: members))
-  }
-  /// Walks over the members of a set in steps. This is the command `SSCAN`.
-  public func sscan(_ key: some KeyspaceBytes, cursor: Int, pattern: Bytes? = nil, count: Int? = nil) async throws
-    -> ScanPage<[Bytes]>
-  { try await run(.sscan(key, cursor: cursor, pattern: pattern, count: count)) }
-  /// Returns the members that any of the sets has. This is the command `SUNION`.
-  @_disfavoredOverload public func sunion(keys: [some KeyspaceBytes]) async throws -> [Bytes] {
-    try await run(.sunion(keys: keys))
-  }
-  /// Keeps the members that any of the sets has. This is the command `SUNIONSTORE`.
-  @_disfavoredOverload @discardableResult public func sunionstore(
-    destination: some KeyspaceBytes, keys: [some KeyspaceBytes]
-  ) async throws -> Int { try await run(.sunionstore(destination: destination, keys: keys)) }
-}
-
 extension KeyspaceCommand {
   /// Adds members to a set. This is the command `SADD`.
-  @_disfavoredOverload public static func sadd(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) -> Self
+  public static func sadd(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) -> Self
   where Value == Int { Self(.init("SADD").value(key).values(members)) { try $0.asInteger() } }
   /// Counts the members of a set. This is the command `SCARD`.
-  @_disfavoredOverload public static func scard(_ key: some KeyspaceBytes) -> Self where Value == Int {
+  public static func scard(_ key: some KeyspaceBytes) -> Self where Value == Int {
     Self(.init("SCARD").value(key)) { try $0.asInteger() }
   }
   /// Returns the members of the first set that no other has. This is the command `SDIFF`.
-  @_disfavoredOverload public static func sdiff(keys: [some KeyspaceBytes]) -> Self where Value == [Bytes] {
+  public static func sdiff(keys: [some KeyspaceBytes]) -> Self where Value == [Bytes] {
     Self(.init("SDIFF").values(keys)) { try $0.asBytesArray() }
   }
   /// Keeps the members of the first set that no other has. This is the command `SDIFFSTORE`.
-  @_disfavoredOverload public static func sdiffstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes])
+  public static func sdiffstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes])
     -> Self where Value == Int
   { Self(.init("SDIFFSTORE").value(destination).values(keys)) { try $0.asInteger() } }
   /// Returns the members that all sets have. This is the command `SINTER`.
-  @_disfavoredOverload public static func sinter(keys: [some KeyspaceBytes]) -> Self where Value == [Bytes] {
+  public static func sinter(keys: [some KeyspaceBytes]) -> Self where Value == [Bytes] {
     Self(.init("SINTER").values(keys)) { try $0.asBytesArray() }
   }
   /// Counts the members that all sets have. This is the command `SINTERCARD`.
-  @_disfavoredOverload public static func sintercard(keys: [some KeyspaceBytes], limit: Int? = nil) -> Self
+  public static func sintercard(keys: [some KeyspaceBytes], limit: Int? = nil) -> Self
   where Value == Int {
     Self(.init("SINTERCARD").value(keys.count).values(keys).part(limit, after: "LIMIT")) { try $0.asInteger() }
   }
   /// Keeps the members that all sets have. This is the command `SINTERSTORE`.
-  @_disfavoredOverload public static func sinterstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes])
+  public static func sinterstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes])
     -> Self where Value == Int
   { Self(.init("SINTERSTORE").value(destination).values(keys)) { try $0.asInteger() } }
   /// Tells whether a set has a member. This is the command `SISMEMBER`.
-  @_disfavoredOverload public static func sismember(_ key: some KeyspaceBytes, member: some KeyspaceBytes) -> Self
+  public static func sismember(_ key: some KeyspaceBytes, member: some KeyspaceBytes) -> Self
   where Value == Int { Self(.init("SISMEMBER").value(key).value(member)) { try $0.asInteger() } }
   /// Returns all members of a set. This is the command `SMEMBERS`.
-  @_disfavoredOverload public static func smembers(_ key: some KeyspaceBytes) -> Self where Value == [Bytes] {
+  public static func smembers(_ key: some KeyspaceBytes) -> Self where Value == [Bytes] {
     Self(.init("SMEMBERS").value(key)) { try $0.asBytesArray() }
   }
   /// Tells which of the given members a set has. This is the command `SMISMEMBER`.
-  @_disfavoredOverload public static func smismember(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) -> Self
+  public static func smismember(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) -> Self
   where Value == [Int] { Self(.init("SMISMEMBER").value(key).values(members)) { try $0.asIntegerArray() } }
   /// Moves a member from a set to another. This is the command `SMOVE`.
-  @_disfavoredOverload public static func smove(
+  public static func smove(
     source: some KeyspaceBytes, destination: some KeyspaceBytes, member: some KeyspaceBytes
   ) -> Self where Value == Int {
     Self(.init("SMOVE").value(source).value(destination).value(member)) { try $0.asInteger() }
   }
   /// Takes members of a set by chance. This is the command `SPOP`.
-  @_disfavoredOverload public static func spop(_ key: some KeyspaceBytes, count: Int? = nil) -> Self
+  public static func spop(_ key: some KeyspaceBytes, count: Int? = nil) -> Self
   where Value == [Bytes] { Self(.init("SPOP").value(key).part(count)) { try $0.asElements() } }
   /// Returns members of a set by chance. This is the command `SRANDMEMBER`.
-  @_disfavoredOverload public static func srandmember(_ key: some KeyspaceBytes, count: Int? = nil) -> Self
+  public static func srandmember(_ key: some KeyspaceBytes, count: Int? = nil) -> Self
   where Value == [Bytes] { Self(.init("SRANDMEMBER").value(key).part(count)) { try $0.asElements() } }
   /// Removes members of a set. This is the command `SREM`.
-  @_disfavoredOverload public static func srem(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) -> Self
+  public static func srem(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) -> Self
   where Value == Int { Self(.init("SREM").value(key).values(members)) { try $0.asInteger() } }
   /// Walks over the members of a set in steps. This is the command `SSCAN`.
-  @_disfavoredOverload public static func sscan(
+  public static func sscan(
     _ key: some KeyspaceBytes, cursor: Int, pattern: Bytes? = nil, count: Int? = nil
   ) -> Self where Value == ScanPage<[Bytes]> {
     Self(.init("SSCAN").value(key).cursor(cursor).part(pattern, after: "MATCH").part(count, after: "COUNT")) {
@@ -267,11 +200,11 @@ extension KeyspaceCommand {
     }
   }
   /// Returns the members that any of the sets has. This is the command `SUNION`.
-  @_disfavoredOverload public static func sunion(keys: [some KeyspaceBytes]) -> Self where Value == [Bytes] {
+  public static func sunion(keys: [some KeyspaceBytes]) -> Self where Value == [Bytes] {
     Self(.init("SUNION").values(keys)) { try $0.asBytesArray() }
   }
   /// Keeps the members that any of the sets has. This is the command `SUNIONSTORE`.
-  @_disfavoredOverload public static func sunionstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes])
+  public static func sunionstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes])
     -> Self where Value == Int
   { Self(.init("SUNIONSTORE").value(destination).values(keys)) { try $0.asInteger() } }
 }

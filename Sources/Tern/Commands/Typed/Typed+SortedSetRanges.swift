@@ -3,12 +3,13 @@
 /// The types of the options that the command `ZRANGE` takes.
 public enum ZRANGE {
   /// A choice between these options of `ZRANGE`: `BYSCORE | BYLEX`.
-  public enum Sortby: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Sortby: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Interprets the bounds of the range as scores. This is `BYSCORE` in the syntax of `ZRANGE`.
-    case byscore = "BYSCORE"
+    public static let byscore = Self(word: "BYSCORE")
     /// Interprets the bounds of the range as members, in lexicographic order. This is `BYLEX` in the syntax of
     /// `ZRANGE`.
-    case bylex = "BYLEX"
+    public static let bylex = Self(word: "BYLEX")
   }
 
   /// Arguments that `ZRANGE` takes together: `offset count`.
@@ -63,12 +64,13 @@ public enum ZRANGEBYSCORE {
 /// The types of the options that the command `ZRANGESTORE` takes.
 public enum ZRANGESTORE {
   /// A choice between these options of `ZRANGESTORE`: `BYSCORE | BYLEX`.
-  public enum Sortby: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Sortby: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Interprets the bounds of the range as scores. This is `BYSCORE` in the syntax of `ZRANGESTORE`.
-    case byscore = "BYSCORE"
+    public static let byscore = Self(word: "BYSCORE")
     /// Interprets the bounds of the range as members, in lexicographic order. This is `BYLEX` in the syntax of
     /// `ZRANGESTORE`.
-    case bylex = "BYLEX"
+    public static let bylex = Self(word: "BYLEX")
   }
 
   /// Arguments that `ZRANGESTORE` takes together: `offset count`.
@@ -194,7 +196,7 @@ extension KeyspaceWriting where Self: ~Copyable {
   /// This is the command `ZRANGESTORE`, available since Redis 6.2.0. Complexity: O(log N + M): N members in the set, M
   /// kept.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func zrangestore(
+  @discardableResult public func zrangestore(
     dst: some KeyspaceBytes, src: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes,
     sortby: ZRANGESTORE.Sortby? = nil, rev: Bool = false, limit: ZRANGESTORE.Limit? = nil
   ) throws(TernError) -> Int {
@@ -229,63 +231,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   { try run(.zremrangebyscore(key, min: min, max: max)) }
 }
 
-extension Leader {
-  /// Returns the members in a range of ranks, scores or names. This is the command `ZRANGE`.
-  public func zrange(
-    _ key: some KeyspaceBytes, start: some KeyspaceBytes, stop: some KeyspaceBytes, sortby: ZRANGE.Sortby? = nil,
-    rev: Bool = false, limit: ZRANGE.Limit? = nil, withscores: Bool = false
-  ) async throws -> SortedSetMembers {
-    try await run(
-      .zrange(key, start: start, stop: stop, sortby: sortby, rev: rev, limit: limit, withscores: withscores))
-  }
-  /// Returns the members in a range of names. This is the command `ZRANGEBYLEX`.
-  public func zrangebylex(
-    _ key: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes, limit: ZRANGEBYLEX.Limit? = nil
-  ) async throws -> [Bytes] { try await run(.zrangebylex(key, min: min, max: max, limit: limit)) }
-  /// Returns the members with a score in a range. This is the command `ZRANGEBYSCORE`.
-  public func zrangebyscore(
-    _ key: some KeyspaceBytes, min: Double, max: Double, withscores: Bool = false, limit: ZRANGEBYSCORE.Limit? = nil
-  ) async throws -> SortedSetMembers {
-    try await run(.zrangebyscore(key, min: min, max: max, withscores: withscores, limit: limit))
-  }
-  /// Keeps the members in a range of ranks, scores or names. This is the command `ZRANGESTORE`.
-  @_disfavoredOverload @discardableResult public func zrangestore(
-    dst: some KeyspaceBytes, src: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes,
-    sortby: ZRANGESTORE.Sortby? = nil, rev: Bool = false, limit: ZRANGESTORE.Limit? = nil
-  ) async throws -> Int {
-    try await run(.zrangestore(dst: dst, src: src, min: min, max: max, sortby: sortby, rev: rev, limit: limit))
-  }
-  /// Removes the members in a range of names. This is the command `ZREMRANGEBYLEX`.
-  @discardableResult public func zremrangebylex(
-    _ key: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes
-  ) async throws -> Int { try await run(.zremrangebylex(key, min: min, max: max)) }
-  /// Removes the members in a range of ranks. This is the command `ZREMRANGEBYRANK`.
-  @discardableResult public func zremrangebyrank(_ key: some KeyspaceBytes, start: Int, stop: Int) async throws -> Int {
-    try await run(.zremrangebyrank(key, start: start, stop: stop))
-  }
-  /// Removes the members with a score in a range. This is the command `ZREMRANGEBYSCORE`.
-  @discardableResult public func zremrangebyscore(_ key: some KeyspaceBytes, min: Double, max: Double) async throws
-    -> Int
-  { try await run(.zremrangebyscore(key, min: min, max: max)) }
-  /// Returns the members in a range of ranks, from the highest score down. This is the command `ZREVRANGE`.
-  public func zrevrange(_ key: some KeyspaceBytes, start: Int, stop: Int, withscores: Bool = false) async throws
-    -> SortedSetMembers
-  { try await run(.zrevrange(key, start: start, stop: stop, withscores: withscores)) }
-  /// Returns the members in a range of names, backwards. This is the command `ZREVRANGEBYLEX`.
-  public func zrevrangebylex(
-    _ key: some KeyspaceBytes, max: some KeyspaceBytes, min: some KeyspaceBytes, limit: ZREVRANGEBYLEX.Limit? = nil
-  ) async throws -> [Bytes] { try await run(.zrevrangebylex(key, max: max, min: min, limit: limit)) }
-  /// Returns the members with a score in a range, from the highest down. This is the command `ZREVRANGEBYSCORE`.
-  public func zrevrangebyscore(
-    _ key: some KeyspaceBytes, max: Double, min: Double, withscores: Bool = false, limit: ZREVRANGEBYSCORE.Limit? = nil
-  ) async throws -> SortedSetMembers {
-    try await run(.zrevrangebyscore(key, max: max, min: min, withscores: withscores, limit: limit))
-  }
-}
-
 extension KeyspaceCommand {
   /// Returns the members in a range of ranks, scores or names. This is the command `ZRANGE`.
-  @_disfavoredOverload public static func zrange(
+  public static func zrange(
     _ key: some KeyspaceBytes, start: some KeyspaceBytes, stop: some KeyspaceBytes, sortby: ZRANGE.Sortby? = nil,
     rev: Bool = false, limit: ZRANGE.Limit? = nil, withscores: Bool = false
   ) -> Self where Value == SortedSetMembers {
@@ -295,13 +243,13 @@ extension KeyspaceCommand {
     ) { try $0.asSortedSetMembers(hasScores: withscores) }
   }
   /// Returns the members in a range of names. This is the command `ZRANGEBYLEX`.
-  @_disfavoredOverload public static func zrangebylex(
+  public static func zrangebylex(
     _ key: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes, limit: ZRANGEBYLEX.Limit? = nil
   ) -> Self where Value == [Bytes] {
     Self(.init("ZRANGEBYLEX").value(key).value(min).value(max).part(limit, after: "LIMIT")) { try $0.asBytesArray() }
   }
   /// Returns the members with a score in a range. This is the command `ZRANGEBYSCORE`.
-  @_disfavoredOverload public static func zrangebyscore(
+  public static func zrangebyscore(
     _ key: some KeyspaceBytes, min: Double, max: Double, withscores: Bool = false, limit: ZRANGEBYSCORE.Limit? = nil
   ) -> Self where Value == SortedSetMembers {
     Self(
@@ -310,7 +258,7 @@ extension KeyspaceCommand {
     ) { try $0.asSortedSetMembers(hasScores: withscores) }
   }
   /// Keeps the members in a range of ranks, scores or names. This is the command `ZRANGESTORE`.
-  @_disfavoredOverload public static func zrangestore(
+  public static func zrangestore(
     dst: some KeyspaceBytes, src: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes,
     sortby: ZRANGESTORE.Sortby? = nil, rev: Bool = false, limit: ZRANGESTORE.Limit? = nil
   ) -> Self where Value == Int {
@@ -320,31 +268,31 @@ extension KeyspaceCommand {
     ) { try $0.asInteger() }
   }
   /// Removes the members in a range of names. This is the command `ZREMRANGEBYLEX`.
-  @_disfavoredOverload public static func zremrangebylex(
-    _ key: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes
-  ) -> Self where Value == Int { Self(.init("ZREMRANGEBYLEX").value(key).value(min).value(max)) { try $0.asInteger() } }
+  public static func zremrangebylex(_ key: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes) -> Self
+  where Value == Int { Self(.init("ZREMRANGEBYLEX").value(key).value(min).value(max)) { try $0.asInteger() } }
   /// Removes the members in a range of ranks. This is the command `ZREMRANGEBYRANK`.
-  @_disfavoredOverload public static func zremrangebyrank(_ key: some KeyspaceBytes, start: Int, stop: Int) -> Self
-  where Value == Int { Self(.init("ZREMRANGEBYRANK").value(key).value(start).value(stop)) { try $0.asInteger() } }
+  public static func zremrangebyrank(_ key: some KeyspaceBytes, start: Int, stop: Int) -> Self where Value == Int {
+    Self(.init("ZREMRANGEBYRANK").value(key).value(start).value(stop)) { try $0.asInteger() }
+  }
   /// Removes the members with a score in a range. This is the command `ZREMRANGEBYSCORE`.
-  @_disfavoredOverload public static func zremrangebyscore(_ key: some KeyspaceBytes, min: Double, max: Double) -> Self
-  where Value == Int { Self(.init("ZREMRANGEBYSCORE").value(key).value(min).value(max)) { try $0.asInteger() } }
+  public static func zremrangebyscore(_ key: some KeyspaceBytes, min: Double, max: Double) -> Self where Value == Int {
+    Self(.init("ZREMRANGEBYSCORE").value(key).value(min).value(max)) { try $0.asInteger() }
+  }
   /// Returns the members in a range of ranks, from the highest score down. This is the command `ZREVRANGE`.
-  @_disfavoredOverload public static func zrevrange(
-    _ key: some KeyspaceBytes, start: Int, stop: Int, withscores: Bool = false
-  ) -> Self where Value == SortedSetMembers {
+  public static func zrevrange(_ key: some KeyspaceBytes, start: Int, stop: Int, withscores: Bool = false) -> Self
+  where Value == SortedSetMembers {
     Self(.init("ZREVRANGE").value(key).value(start).value(stop).word("WITHSCORES", if: withscores)) {
       try $0.asSortedSetMembers(hasScores: withscores)
     }
   }
   /// Returns the members in a range of names, backwards. This is the command `ZREVRANGEBYLEX`.
-  @_disfavoredOverload public static func zrevrangebylex(
+  public static func zrevrangebylex(
     _ key: some KeyspaceBytes, max: some KeyspaceBytes, min: some KeyspaceBytes, limit: ZREVRANGEBYLEX.Limit? = nil
   ) -> Self where Value == [Bytes] {
     Self(.init("ZREVRANGEBYLEX").value(key).value(max).value(min).part(limit, after: "LIMIT")) { try $0.asBytesArray() }
   }
   /// Returns the members with a score in a range, from the highest down. This is the command `ZREVRANGEBYSCORE`.
-  @_disfavoredOverload public static func zrevrangebyscore(
+  public static func zrevrangebyscore(
     _ key: some KeyspaceBytes, max: Double, min: Double, withscores: Bool = false, limit: ZREVRANGEBYSCORE.Limit? = nil
   ) -> Self where Value == SortedSetMembers {
     Self(

@@ -3,30 +3,33 @@
 /// The types of the options that the command `BZMPOP` takes.
 public enum BZMPOP {
   /// A choice between these options of `BZMPOP`: `MIN | MAX`.
-  public enum Where: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Where: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Pops the members with the lowest scores. This is `MIN` in the syntax of `BZMPOP`.
-    case min = "MIN"
+    public static let min = Self(word: "MIN")
     /// Pops the members with the highest scores. This is `MAX` in the syntax of `BZMPOP`.
-    case max = "MAX"
+    public static let max = Self(word: "MAX")
   }
 }
 
 /// The types of the options that the command `ZADD` takes.
 public enum ZADD {
   /// A choice between these options of `ZADD`: `NX | XX`.
-  public enum Condition: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Condition: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Only adds new members, and does not update existing members. This is `NX` in the syntax of `ZADD`.
-    case nx = "NX"
+    public static let nx = Self(word: "NX")
     /// Only updates existing members, and adds no new members. This is `XX` in the syntax of `ZADD`.
-    case xx = "XX"
+    public static let xx = Self(word: "XX")
   }
 
   /// A choice between these options of `ZADD`: `GT | LT`.
-  public enum Comparison: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Comparison: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Updates an existing member only if its new score is greater. This is `GT` in the syntax of `ZADD`.
-    case gt = "GT"
+    public static let gt = Self(word: "GT")
     /// Updates an existing member only if its new score is less. This is `LT` in the syntax of `ZADD`.
-    case lt = "LT"
+    public static let lt = Self(word: "LT")
   }
 
   /// Arguments that `ZADD` takes together: `score member`.
@@ -47,11 +50,12 @@ public enum ZADD {
 /// The types of the options that the command `ZMPOP` takes.
 public enum ZMPOP {
   /// A choice between these options of `ZMPOP`: `MIN | MAX`.
-  public enum Where: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Where: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Pops the members with the lowest scores. This is `MIN` in the syntax of `ZMPOP`.
-    case min = "MIN"
+    public static let min = Self(word: "MIN")
     /// Pops the members with the highest scores. This is `MAX` in the syntax of `ZMPOP`.
-    case max = "MAX"
+    public static let max = Self(word: "MAX")
   }
 }
 
@@ -172,9 +176,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   /// This is the command `ZMPOP`, available since Redis 7.0.0. Complexity: O(K + M log N): K keys, M members returned,
   /// N in the set.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func zmpop(
-    keys: [some KeyspaceBytes], `where`: ZMPOP.Where, count: Int? = nil
-  ) throws(TernError) -> Popped<[KeyspaceContent.Scored]>? { try run(.zmpop(keys: keys, where: `where`, count: count)) }
+  @discardableResult public func zmpop(keys: [some KeyspaceBytes], `where`: ZMPOP.Where, count: Int? = nil)
+    throws(TernError) -> Popped<[KeyspaceContent.Scored]>?
+  { try run(.zmpop(keys: keys, where: `where`, count: count)) }
 
   /// Takes the members of the highest scores.
   ///
@@ -202,131 +206,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   { try run(.zrem(key, members: members)) }
 }
 
-extension Node {
-  /// Takes members from the first sorted set that has any, and waits if none has.
-  ///
-  /// This is the command `BZMPOP`, available since Redis 7.0.0. Complexity: O(K + M log N): K keys, M members returned,
-  /// N in the set.
-  /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see
-  ///   <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func bzmpop(
-    timeout: Double, keys: [some KeyspaceBytes], `where`: BZMPOP.Where, count: Int? = nil
-  ) async throws -> Popped<[KeyspaceContent.Scored]>? {
-    try await executeWaiting(
-      .init("BZMPOP").value(timeout).value(keys.count).values(keys).part(`where`).part(count, after: "COUNT")
-    ).asPoppedMembers()
-  }
-
-  /// Takes the member of the highest score from the first sorted set that has any, and waits if none has.
-  ///
-  /// This is the command `BZPOPMAX`, available since Redis 5.0.0. Complexity: O(log N) in the members.
-  /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see
-  ///   <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func bzpopmax(keys: [some KeyspaceBytes], timeout: Double) async throws
-    -> Popped<KeyspaceContent.Scored>?
-  { try await executeWaiting(.init("BZPOPMAX").values(keys).value(timeout)).asPoppedMember() }
-
-  /// Takes the member of the lowest score from the first sorted set that has any, and waits if none has.
-  ///
-  /// This is the command `BZPOPMIN`, available since Redis 5.0.0. Complexity: O(log N) in the members.
-  /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see
-  ///   <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func bzpopmin(keys: [some KeyspaceBytes], timeout: Double) async throws
-    -> Popped<KeyspaceContent.Scored>?
-  { try await executeWaiting(.init("BZPOPMIN").values(keys).value(timeout)).asPoppedMember() }
-}
-
-extension Leader {
-  /// Adds members to a sorted set, or changes their scores. This is the command `ZADD`.
-  @discardableResult public func zadd(
-    _ key: some KeyspaceBytes, condition: ZADD.Condition? = nil, comparison: ZADD.Comparison? = nil,
-    change: Bool = false, increment: Bool = false, data: [ZADD.Data]
-  ) async throws -> ScoreChange {
-    try await run(
-      .zadd(key, condition: condition, comparison: comparison, change: change, increment: increment, data: data))
-  }
-  /// Counts the members of a sorted set. This is the command `ZCARD`.
-  public func zcard(_ key: some KeyspaceBytes) async throws -> Int { try await run(.zcard(key)) }
-  /// Counts the members with a score in a range. This is the command `ZCOUNT`.
-  public func zcount(_ key: some KeyspaceBytes, min: Double, max: Double) async throws -> Int {
-    try await run(.zcount(key, min: min, max: max))
-  }
-  /// Adds to the score of a member. This is the command `ZINCRBY`.
-  @discardableResult public func zincrby(_ key: some KeyspaceBytes, increment: Double, member: some KeyspaceBytes)
-    async throws -> Double
-  { try await run(.zincrby(key, increment: increment, member: member)) }
-  /// Counts the members in a range of names. This is the command `ZLEXCOUNT`.
-  public func zlexcount(_ key: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes) async throws -> Int
-  { try await run(.zlexcount(key, min: min, max: max)) }
-  /// Takes members from the first sorted set that has any. This is the command `ZMPOP`.
-  @_disfavoredOverload @discardableResult public func zmpop(
-    keys: [some KeyspaceBytes], `where`: ZMPOP.Where, count: Int? = nil
-  ) async throws -> Popped<[KeyspaceContent.Scored]>? {
-    try await run(.zmpop(keys: keys, where: `where`, count: count))
-  }
-  /// Returns the scores of several members. This is the command `ZMSCORE`.
-  public func zmscore(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) async throws -> [Double?] {
-    try await run(.zmscore(key, members: members))
-  }
-  /// Takes the members of the highest scores. This is the command `ZPOPMAX`.
-  @discardableResult public func zpopmax(_ key: some KeyspaceBytes, count: Int? = nil) async throws -> [KeyspaceContent
-    .Scored]
-  { try await run(.zpopmax(key, count: count)) }
-  /// Takes the members of the lowest scores. This is the command `ZPOPMIN`.
-  @discardableResult public func zpopmin(_ key: some KeyspaceBytes, count: Int? = nil) async throws -> [KeyspaceContent
-    .Scored]
-  { try await run(.zpopmin(key, count: count)) }
-  /// Returns members of a sorted set by chance. This is the command `ZRANDMEMBER`.
-  public func zrandmember(_ key: some KeyspaceBytes, options: ZRANDMEMBER.Options? = nil) async throws
-    -> SortedSetMembers
-  { try await run(.zrandmember(key, options: options)) }
-  /// Returns the rank of a member, counted from the lowest score. This is the command `ZRANK`.
-  public func zrank(_ key: some KeyspaceBytes, member: some KeyspaceBytes, withscore: Bool = false) async throws
-    -> MemberRank?
-  { try await run(.zrank(key, member: member, withscore: withscore)) }
-  /// Removes members of a sorted set. This is the command `ZREM`.
-  @discardableResult public func zrem(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) async throws -> Int {
-    try await run(.zrem(key, members: members))
-  }
-  /// Returns the rank of a member, counted from the highest score. This is the command `ZREVRANK`.
-  public func zrevrank(_ key: some KeyspaceBytes, member: some KeyspaceBytes, withscore: Bool = false) async throws
-    -> MemberRank?
-  { try await run(.zrevrank(key, member: member, withscore: withscore)) }
-  /// Walks over the members of a sorted set in steps. This is the command `ZSCAN`.
-  public func zscan(_ key: some KeyspaceBytes, cursor: Int, pattern: Bytes? = nil, count: Int? = nil) async throws
-    -> ScanPage<[KeyspaceContent.Scored]>
-  { try await run(.zscan(key, cursor: cursor, pattern: pattern, count: count)) }
-  /// Returns the score of a member. This is the command `ZSCORE`.
-  public func zscore(_ key: some KeyspaceBytes, member: some KeyspaceBytes) async throws -> Double? {
-    try await run(.zscore(key, member: member))
-  }
-}
-
-extension KeyspaceLeading {
-  /// Takes members from the first sorted set that has any, and waits if none has. This is the command `BZMPOP`. See
-  /// <doc:Messages#Wait-for-elements>.
-  @_disfavoredOverload @discardableResult public func bzmpop(
-    timeout: Double, keys: [some KeyspaceBytes], `where`: BZMPOP.Where, count: Int? = nil
-  ) async throws -> Popped<[KeyspaceContent.Scored]>? {
-    try await executeWaiting(
-      .init("BZMPOP").value(timeout).value(keys.count).values(keys).part(`where`).part(count, after: "COUNT")
-    ).asPoppedMembers()
-  }
-  /// Takes the member of the highest score from the first sorted set that has any, and waits if none has. This is the
-  /// command `BZPOPMAX`. See <doc:Messages#Wait-for-elements>.
-  @_disfavoredOverload @discardableResult public func bzpopmax(keys: [some KeyspaceBytes], timeout: Double) async throws
-    -> Popped<KeyspaceContent.Scored>?
-  { try await executeWaiting(.init("BZPOPMAX").values(keys).value(timeout)).asPoppedMember() }
-  /// Takes the member of the lowest score from the first sorted set that has any, and waits if none has. This is the
-  /// command `BZPOPMIN`. See <doc:Messages#Wait-for-elements>.
-  @_disfavoredOverload @discardableResult public func bzpopmin(keys: [some KeyspaceBytes], timeout: Double) async throws
-    -> Popped<KeyspaceContent.Scored>?
-  { try await executeWaiting(.init("BZPOPMIN").values(keys).value(timeout)).asPoppedMember() }
-}
-
 extension KeyspaceCommand {
   /// Adds members to a sorted set, or changes their scores. This is the command `ZADD`.
-  @_disfavoredOverload public static func zadd(
+  public static func zadd(
     _ key: some KeyspaceBytes, condition: ZADD.Condition? = nil, comparison: ZADD.Comparison? = nil,
     change: Bool = false, increment: Bool = false, data: [ZADD.Data]
   ) -> Self where Value == ScoreChange {
@@ -336,71 +218,65 @@ extension KeyspaceCommand {
     ) { try $0.asScoreChange() }
   }
   /// Counts the members of a sorted set. This is the command `ZCARD`.
-  @_disfavoredOverload public static func zcard(_ key: some KeyspaceBytes) -> Self where Value == Int {
+  public static func zcard(_ key: some KeyspaceBytes) -> Self where Value == Int {
     Self(.init("ZCARD").value(key)) { try $0.asInteger() }
   }
   /// Counts the members with a score in a range. This is the command `ZCOUNT`.
-  @_disfavoredOverload public static func zcount(_ key: some KeyspaceBytes, min: Double, max: Double) -> Self
-  where Value == Int { Self(.init("ZCOUNT").value(key).value(min).value(max)) { try $0.asInteger() } }
-  /// Adds to the score of a member. This is the command `ZINCRBY`.
-  @_disfavoredOverload public static func zincrby(
-    _ key: some KeyspaceBytes, increment: Double, member: some KeyspaceBytes
-  ) -> Self where Value == Double {
-    Self(.init("ZINCRBY").value(key).value(increment).value(member)) { try $0.asDouble() }
+  public static func zcount(_ key: some KeyspaceBytes, min: Double, max: Double) -> Self where Value == Int {
+    Self(.init("ZCOUNT").value(key).value(min).value(max)) { try $0.asInteger() }
   }
+  /// Adds to the score of a member. This is the command `ZINCRBY`.
+  public static func zincrby(_ key: some KeyspaceBytes, increment: Double, member: some KeyspaceBytes) -> Self
+  where Value == Double { Self(.init("ZINCRBY").value(key).value(increment).value(member)) { try $0.asDouble() } }
   /// Counts the members in a range of names. This is the command `ZLEXCOUNT`.
-  @_disfavoredOverload public static func zlexcount(
-    _ key: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes
-  ) -> Self where Value == Int { Self(.init("ZLEXCOUNT").value(key).value(min).value(max)) { try $0.asInteger() } }
+  public static func zlexcount(_ key: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes) -> Self
+  where Value == Int { Self(.init("ZLEXCOUNT").value(key).value(min).value(max)) { try $0.asInteger() } }
   /// Takes members from the first sorted set that has any. This is the command `ZMPOP`.
-  @_disfavoredOverload public static func zmpop(keys: [some KeyspaceBytes], `where`: ZMPOP.Where, count: Int? = nil)
-    -> Self where Value == Popped<[KeyspaceContent.Scored]>?
-  {
+  public static func zmpop(keys: [some KeyspaceBytes], `where`: ZMPOP.Where, count: Int? = nil) -> Self
+  where Value == Popped<[KeyspaceContent.Scored]>? {
     Self(.init("ZMPOP").value(keys.count).values(keys).part(`where`).part(count, after: "COUNT")) {
       try $0.asPoppedMembers()
     }
   }
   /// Returns the scores of several members. This is the command `ZMSCORE`.
-  @_disfavoredOverload public static func zmscore(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) -> Self
+  public static func zmscore(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) -> Self
   where Value == [Double?] { Self(.init("ZMSCORE").value(key).values(members)) { try $0.asOptionalDoubleArray() } }
   /// Takes the members of the highest scores. This is the command `ZPOPMAX`.
-  @_disfavoredOverload public static func zpopmax(_ key: some KeyspaceBytes, count: Int? = nil) -> Self
+  public static func zpopmax(_ key: some KeyspaceBytes, count: Int? = nil) -> Self
   where Value == [KeyspaceContent.Scored] { Self(.init("ZPOPMAX").value(key).part(count)) { try $0.asScored() } }
   /// Takes the members of the lowest scores. This is the command `ZPOPMIN`.
-  @_disfavoredOverload public static func zpopmin(_ key: some KeyspaceBytes, count: Int? = nil) -> Self
+  public static func zpopmin(_ key: some KeyspaceBytes, count: Int? = nil) -> Self
   where Value == [KeyspaceContent.Scored] { Self(.init("ZPOPMIN").value(key).part(count)) { try $0.asScored() } }
   /// Returns members of a sorted set by chance. This is the command `ZRANDMEMBER`.
-  @_disfavoredOverload public static func zrandmember(_ key: some KeyspaceBytes, options: ZRANDMEMBER.Options? = nil)
-    -> Self where Value == SortedSetMembers
-  {
+  public static func zrandmember(_ key: some KeyspaceBytes, options: ZRANDMEMBER.Options? = nil) -> Self
+  where Value == SortedSetMembers {
     Self(.init("ZRANDMEMBER").value(key).part(options)) {
       try $0.asSortedSetMembers(hasScores: options?.withscores == true)
     }
   }
   /// Returns the rank of a member, counted from the lowest score. This is the command `ZRANK`.
-  @_disfavoredOverload public static func zrank(
-    _ key: some KeyspaceBytes, member: some KeyspaceBytes, withscore: Bool = false
-  ) -> Self where Value == MemberRank? {
+  public static func zrank(_ key: some KeyspaceBytes, member: some KeyspaceBytes, withscore: Bool = false) -> Self
+  where Value == MemberRank? {
     Self(.init("ZRANK").value(key).value(member).word("WITHSCORE", if: withscore)) { try $0.asMemberRank() }
   }
   /// Removes members of a sorted set. This is the command `ZREM`.
-  @_disfavoredOverload public static func zrem(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) -> Self
-  where Value == Int { Self(.init("ZREM").value(key).values(members)) { try $0.asInteger() } }
+  public static func zrem(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) -> Self where Value == Int {
+    Self(.init("ZREM").value(key).values(members)) { try $0.asInteger() }
+  }
   /// Returns the rank of a member, counted from the highest score. This is the command `ZREVRANK`.
-  @_disfavoredOverload public static func zrevrank(
-    _ key: some KeyspaceBytes, member: some KeyspaceBytes, withscore: Bool = false
-  ) -> Self where Value == MemberRank? {
+  public static func zrevrank(_ key: some KeyspaceBytes, member: some KeyspaceBytes, withscore: Bool = false) -> Self
+  where Value == MemberRank? {
     Self(.init("ZREVRANK").value(key).value(member).word("WITHSCORE", if: withscore)) { try $0.asMemberRank() }
   }
   /// Walks over the members of a sorted set in steps. This is the command `ZSCAN`.
-  @_disfavoredOverload public static func zscan(
-    _ key: some KeyspaceBytes, cursor: Int, pattern: Bytes? = nil, count: Int? = nil
-  ) -> Self where Value == ScanPage<[KeyspaceContent.Scored]> {
+  public static func zscan(_ key: some KeyspaceBytes, cursor: Int, pattern: Bytes? = nil, count: Int? = nil) -> Self
+  where Value == ScanPage<[KeyspaceContent.Scored]> {
     Self(.init("ZSCAN").value(key).cursor(cursor).part(pattern, after: "MATCH").part(count, after: "COUNT")) {
       try $0.asScoredScanPage()
     }
   }
   /// Returns the score of a member. This is the command `ZSCORE`.
-  @_disfavoredOverload public static func zscore(_ key: some KeyspaceBytes, member: some KeyspaceBytes) -> Self
-  where Value == Double? { Self(.init("ZSCORE").value(key).value(member)) { try $0.asOptionalDouble() } }
+  public static func zscore(_ key: some KeyspaceBytes, member: some KeyspaceBytes) -> Self where Value == Double? {
+    Self(.init("ZSCORE").value(key).value(member)) { try $0.asOptionalDouble() }
+  }
 }

@@ -9,31 +9,37 @@
 /// The types of the options that the command `XACKDEL` takes.
 public enum XACKDEL {
   /// A choice between these options of `XACKDEL`: `KEEPREF | DELREF | ACKED`.
-  public enum Condition: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Condition: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Removes entries, but leaves them in the pending lists of consumer groups. This is `KEEPREF` in the syntax of
     /// `XACKDEL`.
-    case keepref = "KEEPREF"
+    public static let keepref = Self(word: "KEEPREF")
     /// Removes entries, and also removes them from the pending lists of all consumer groups. This is `DELREF` in the
     /// syntax of `XACKDEL`.
-    case delref = "DELREF"
+    public static let delref = Self(word: "DELREF")
     /// Removes only the entries that all consumer groups have read and acknowledged. This is `ACKED` in the syntax of
     /// `XACKDEL`.
-    case acked = "ACKED"
+    public static let acked = Self(word: "ACKED")
   }
 }
 
 /// The types of the options that the command `XGROUP CREATE` takes.
 public enum XGROUPCREATE {
   /// A choice between these options of `XGROUP CREATE`: `id | $`.
-  public enum IdSelector: KeyspaceRequestPart, Hashable, Sendable {
+  public struct IdSelector: KeyspaceRequestPart, Hashable, Sendable {
+    private enum Choice: Hashable {
+      case id(Bytes)
+      case newId
+    }
+    private let choice: Choice
     /// Makes the group deliver the entries after this id. This is `id` in the syntax of `XGROUP CREATE`.
-    case id(Bytes)
+    public static func id(_ value: Bytes) -> Self { Self(choice: .id(value)) }
     /// Makes the group deliver only the entries that are added from now on. This is `$` in the syntax of `XGROUP
     /// CREATE`.
-    case newId
+    public static let newId = Self(choice: .newId)
 
     package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
-      switch self {
+      switch choice {
       case .id(let value): request.value(value)
       case .newId: request.word("$")
       }
@@ -44,15 +50,20 @@ public enum XGROUPCREATE {
 /// The types of the options that the command `XGROUP SETID` takes.
 public enum XGROUPSETID {
   /// A choice between these options of `XGROUP SETID`: `id | $`.
-  public enum IdSelector: KeyspaceRequestPart, Hashable, Sendable {
+  public struct IdSelector: KeyspaceRequestPart, Hashable, Sendable {
+    private enum Choice: Hashable {
+      case id(Bytes)
+      case newId
+    }
+    private let choice: Choice
     /// Makes the group deliver the entries after this id. This is `id` in the syntax of `XGROUP SETID`.
-    case id(Bytes)
+    public static func id(_ value: Bytes) -> Self { Self(choice: .id(value)) }
     /// Makes the group deliver only the entries that are added from now on. This is `$` in the syntax of `XGROUP
     /// SETID`.
-    case newId
+    public static let newId = Self(choice: .newId)
 
     package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
-      switch self {
+      switch choice {
       case .id(let value): request.value(value)
       case .newId: request.word("$")
       }
@@ -63,14 +74,15 @@ public enum XGROUPSETID {
 /// The types of the options that the command `XNACK` takes.
 public enum XNACK {
   /// A choice between these options of `XNACK`: `SILENT | FAIL | FATAL`.
-  public enum Mode: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Mode: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Reduces the delivery count of each entry by one. This is `SILENT` in the syntax of `XNACK`.
-    case silent = "SILENT"
+    public static let silent = Self(word: "SILENT")
     /// Leaves the delivery count of each entry unchanged. This is `FAIL` in the syntax of `XNACK`.
-    case fail = "FAIL"
+    public static let fail = Self(word: "FAIL")
     /// Marks each entry as failed for good, by setting its delivery count to the maximum. This is `FATAL` in the syntax
     /// of `XNACK`.
-    case fatal = "FATAL"
+    public static let fatal = Self(word: "FATAL")
   }
 }
 
@@ -270,7 +282,7 @@ extension KeyspaceWriting where Self: ~Copyable {
   /// This is the command `XREADGROUP`, available since Redis 5.0.0. Complexity: O(N) in the entries returned; with
   /// `CLAIM` also in what is pending in the group.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func xreadgroup(
+  @discardableResult public func xreadgroup(
     groupBlock: XREADGROUP.GroupBlock, count: Int? = nil, minIdleTime: Int? = nil, noack: Bool = false,
     streams: XREADGROUP.Streams
   ) throws(TernError) -> [StreamEntries] {
@@ -278,125 +290,12 @@ extension KeyspaceWriting where Self: ~Copyable {
   }
 }
 
-extension Node {
-  /// Returns messages of streams to a group's consumer, and may wait for some.
-  ///
-  /// This is the command `XREADGROUP`, available since Redis 5.0.0. Complexity: O(N) in the entries returned; with
-  /// `CLAIM` also in what is pending in the group.
-  /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see
-  ///   <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func xreadgroup(
-    groupBlock: XREADGROUP.GroupBlock, count: Int? = nil, milliseconds: Int, minIdleTime: Int? = nil,
-    noack: Bool = false, streams: XREADGROUP.Streams
-  ) async throws -> [StreamEntries] {
-    try await executeWaiting(
-      .init("XREADGROUP").part(groupBlock, after: "GROUP").part(count, after: "COUNT").value(
-        milliseconds, after: "BLOCK"
-      ).part(minIdleTime, after: "CLAIM").word("NOACK", if: noack).part(streams, after: "STREAMS")
-    ).asStreams()
-  }
-}
-
-extension Leader {
-  /// Tells a group that messages have been dealt with. This is the command `XACK`.
-  @discardableResult public func xack(_ key: some KeyspaceBytes, group: some KeyspaceBytes, ids: [some KeyspaceBytes])
-    async throws -> Int
-  { try await run(.xack(key, group: group, ids: ids)) }
-  /// Tells a group that messages have been dealt with, and removes them from the stream. This is the command `XACKDEL`.
-  @discardableResult public func xackdel(
-    _ key: some KeyspaceBytes, group: some KeyspaceBytes, condition: XACKDEL.Condition? = nil, ids: [some KeyspaceBytes]
-  ) async throws -> [Int] { try await run(.xackdel(key, group: group, condition: condition, ids: ids)) }
-  /// Gives a consumer the messages that others have left pending for long. This is the command `XAUTOCLAIM`.
-  @discardableResult public func xautoclaim(
-    _ key: some KeyspaceBytes, group: some KeyspaceBytes, consumer: some KeyspaceBytes, minIdleTime: some KeyspaceBytes,
-    start: some KeyspaceBytes, count: Int? = nil, justid: Bool = false
-  ) async throws -> AutoClaimed {
-    try await run(
-      .xautoclaim(
-        key, group: group, consumer: consumer, minIdleTime: minIdleTime, start: start, count: count, justid: justid))
-  }
-  /// Gives pending messages to a consumer. This is the command `XCLAIM`.
-  @discardableResult public func xclaim(
-    _ key: some KeyspaceBytes, group: some KeyspaceBytes, consumer: some KeyspaceBytes, minIdleTime: some KeyspaceBytes,
-    ids: [some KeyspaceBytes], ms: Int? = nil, unixTimeMilliseconds: Date? = nil, count: Int? = nil,
-    force: Bool = false, justid: Bool = false, lastid: Bytes? = nil
-  ) async throws -> ClaimedEntries {
-    try await run(
-      .xclaim(
-        key, group: group, consumer: consumer, minIdleTime: minIdleTime, ids: ids, ms: ms,
-        unixTimeMilliseconds: unixTimeMilliseconds, count: count, force: force, justid: justid, lastid: lastid))
-  }
-  /// Makes a consumer group. This is the command `XGROUP CREATE`.
-  public func xgroupCreate(
-    _ key: some KeyspaceBytes, group: some KeyspaceBytes, idSelector: XGROUPCREATE.IdSelector, mkstream: Bool = false,
-    entriesread: Int? = nil
-  ) async throws {
-    try await run(
-      .xgroupCreate(key, group: group, idSelector: idSelector, mkstream: mkstream, entriesread: entriesread))
-  }
-  /// Adds a consumer to a group. This is the command `XGROUP CREATECONSUMER`.
-  @discardableResult public func xgroupCreateconsumer(
-    _ key: some KeyspaceBytes, group: some KeyspaceBytes, consumer: some KeyspaceBytes
-  ) async throws -> Int { try await run(.xgroupCreateconsumer(key, group: group, consumer: consumer)) }
-  /// Removes a consumer of a group. This is the command `XGROUP DELCONSUMER`.
-  @discardableResult public func xgroupDelconsumer(
-    _ key: some KeyspaceBytes, group: some KeyspaceBytes, consumer: some KeyspaceBytes
-  ) async throws -> Int { try await run(.xgroupDelconsumer(key, group: group, consumer: consumer)) }
-  /// Removes a consumer group. This is the command `XGROUP DESTROY`.
-  @discardableResult public func xgroupDestroy(_ key: some KeyspaceBytes, group: some KeyspaceBytes) async throws -> Int
-  { try await run(.xgroupDestroy(key, group: group)) }
-  /// Sets which entry a group was given last. This is the command `XGROUP SETID`.
-  public func xgroupSetid(
-    _ key: some KeyspaceBytes, group: some KeyspaceBytes, idSelector: XGROUPSETID.IdSelector, entriesread: Int? = nil
-  ) async throws { try await run(.xgroupSetid(key, group: group, idSelector: idSelector, entriesread: entriesread)) }
-  /// Describes the consumers of a group. This is the command `XINFO CONSUMERS`.
-  public func xinfoConsumers(_ key: some KeyspaceBytes, group: some KeyspaceBytes) async throws -> [StreamConsumerInfo]
-  { try await run(.xinfoConsumers(key, group: group)) }
-  /// Describes the consumer groups of a stream. This is the command `XINFO GROUPS`.
-  public func xinfoGroups(_ key: some KeyspaceBytes) async throws -> [StreamGroupInfo] {
-    try await run(.xinfoGroups(key))
-  }
-  /// Gives pending entries back to their group. This is the command `XNACK`.
-  @discardableResult public func xnack(
-    _ key: some KeyspaceBytes, group: some KeyspaceBytes, mode: XNACK.Mode, ids: [some KeyspaceBytes],
-    count: Int? = nil, force: Bool = false
-  ) async throws -> Int { try await run(.xnack(key, group: group, mode: mode, ids: ids, count: count, force: force)) }
-  /// Lists the messages that a group has not acknowledged. This is the command `XPENDING`.
-  public func xpending(_ key: some KeyspaceBytes, group: some KeyspaceBytes, filters: XPENDING.Filters? = nil)
-    async throws -> StreamPending
-  { try await run(.xpending(key, group: group, filters: filters)) }
-  /// Returns messages of streams to a group's consumer, and may wait for some. This is the command `XREADGROUP`.
-  @_disfavoredOverload @discardableResult public func xreadgroup(
-    groupBlock: XREADGROUP.GroupBlock, count: Int? = nil, minIdleTime: Int? = nil, noack: Bool = false,
-    streams: XREADGROUP.Streams
-  ) async throws -> [StreamEntries] {
-    try await run(
-      .xreadgroup(groupBlock: groupBlock, count: count, minIdleTime: minIdleTime, noack: noack, streams: streams))
-  }
-}
-
-extension KeyspaceLeading {
-  /// Returns messages of streams to a group's consumer, and may wait for some. This is the command `XREADGROUP`. See
-  /// <doc:Messages#Wait-for-elements>.
-  @_disfavoredOverload @discardableResult public func xreadgroup(
-    groupBlock: XREADGROUP.GroupBlock, count: Int? = nil, milliseconds: Int, minIdleTime: Int? = nil,
-    noack: Bool = false, streams: XREADGROUP.Streams
-  ) async throws -> [StreamEntries] {
-    try await executeWaiting(
-      .init("XREADGROUP").part(groupBlock, after: "GROUP").part(count, after: "COUNT").value(
-        milliseconds, after: "BLOCK"
-      ).part(minIdleTime, after: "CLAIM").word("NOACK", if: noack).part(streams, after: "STREAMS")
-    ).asStreams()
-  }
-}
-
 extension KeyspaceCommand {
   /// Tells a group that messages have been dealt with. This is the command `XACK`.
-  @_disfavoredOverload public static func xack(
-    _ key: some KeyspaceBytes, group: some KeyspaceBytes, ids: [some KeyspaceBytes]
-  ) -> Self where Value == Int { Self(.init("XACK").value(key).value(group).values(ids)) { try $0.asInteger() } }
+  public static func xack(_ key: some KeyspaceBytes, group: some KeyspaceBytes, ids: [some KeyspaceBytes]) -> Self
+  where Value == Int { Self(.init("XACK").value(key).value(group).values(ids)) { try $0.asInteger() } }
   /// Tells a group that messages have been dealt with, and removes them from the stream. This is the command `XACKDEL`.
-  @_disfavoredOverload public static func xackdel(
+  public static func xackdel(
     _ key: some KeyspaceBytes, group: some KeyspaceBytes, condition: XACKDEL.Condition? = nil, ids: [some KeyspaceBytes]
   ) -> Self where Value == [Int] {
     Self(.init("XACKDEL").value(key).value(group).part(condition).value(ids.count, after: "IDS").values(ids)) {
@@ -404,7 +303,7 @@ extension KeyspaceCommand {
     }
   }
   /// Gives a consumer the messages that others have left pending for long. This is the command `XAUTOCLAIM`.
-  @_disfavoredOverload public static func xautoclaim(
+  public static func xautoclaim(
     _ key: some KeyspaceBytes, group: some KeyspaceBytes, consumer: some KeyspaceBytes, minIdleTime: some KeyspaceBytes,
     start: some KeyspaceBytes, count: Int? = nil, justid: Bool = false
   ) -> Self where Value == AutoClaimed {
@@ -415,7 +314,7 @@ extension KeyspaceCommand {
     ) { try $0.asAutoClaimed(hasOnlyIDs: justid) }
   }
   /// Gives pending messages to a consumer. This is the command `XCLAIM`.
-  @_disfavoredOverload public static func xclaim(
+  public static func xclaim(
     _ key: some KeyspaceBytes, group: some KeyspaceBytes, consumer: some KeyspaceBytes, minIdleTime: some KeyspaceBytes,
     ids: [some KeyspaceBytes], ms: Int? = nil, unixTimeMilliseconds: Date? = nil, count: Int? = nil,
     force: Bool = false, justid: Bool = false, lastid: Bytes? = nil
@@ -428,7 +327,7 @@ extension KeyspaceCommand {
     ) { try $0.asClaimedEntries(hasOnlyIDs: justid) }
   }
   /// Makes a consumer group. This is the command `XGROUP CREATE`.
-  @_disfavoredOverload public static func xgroupCreate(
+  public static func xgroupCreate(
     _ key: some KeyspaceBytes, group: some KeyspaceBytes, idSelector: XGROUPCREATE.IdSelector, mkstream: Bool = false,
     entriesread: Int? = nil
   ) -> Self where Value == Void {
@@ -438,37 +337,39 @@ extension KeyspaceCommand {
     ) { _ in }
   }
   /// Adds a consumer to a group. This is the command `XGROUP CREATECONSUMER`.
-  @_disfavoredOverload public static func xgroupCreateconsumer(
+  public static func xgroupCreateconsumer(
     _ key: some KeyspaceBytes, group: some KeyspaceBytes, consumer: some KeyspaceBytes
   ) -> Self where Value == Int {
     Self(.init("XGROUP").word("CREATECONSUMER").value(key).value(group).value(consumer)) { try $0.asInteger() }
   }
   /// Removes a consumer of a group. This is the command `XGROUP DELCONSUMER`.
-  @_disfavoredOverload public static func xgroupDelconsumer(
+  public static func xgroupDelconsumer(
     _ key: some KeyspaceBytes, group: some KeyspaceBytes, consumer: some KeyspaceBytes
   ) -> Self where Value == Int {
     Self(.init("XGROUP").word("DELCONSUMER").value(key).value(group).value(consumer)) { try $0.asInteger() }
   }
   /// Removes a consumer group. This is the command `XGROUP DESTROY`.
-  @_disfavoredOverload public static func xgroupDestroy(_ key: some KeyspaceBytes, group: some KeyspaceBytes) -> Self
-  where Value == Int { Self(.init("XGROUP").word("DESTROY").value(key).value(group)) { try $0.asInteger() } }
+  public static func xgroupDestroy(_ key: some KeyspaceBytes, group: some KeyspaceBytes) -> Self where Value == Int {
+    Self(.init("XGROUP").word("DESTROY").value(key).value(group)) { try $0.asInteger() }
+  }
   /// Sets which entry a group was given last. This is the command `XGROUP SETID`.
-  @_disfavoredOverload public static func xgroupSetid(
+  public static func xgroupSetid(
     _ key: some KeyspaceBytes, group: some KeyspaceBytes, idSelector: XGROUPSETID.IdSelector, entriesread: Int? = nil
   ) -> Self where Value == Void {
     Self(.init("XGROUP").word("SETID").value(key).value(group).part(idSelector).part(entriesread, after: "ENTRIESREAD"))
     { _ in }
   }
   /// Describes the consumers of a group. This is the command `XINFO CONSUMERS`.
-  @_disfavoredOverload public static func xinfoConsumers(_ key: some KeyspaceBytes, group: some KeyspaceBytes) -> Self
+  public static func xinfoConsumers(_ key: some KeyspaceBytes, group: some KeyspaceBytes) -> Self
   where Value == [StreamConsumerInfo] {
     Self(.init("XINFO").word("CONSUMERS").value(key).value(group)) { try $0.asStreamConsumers() }
   }
   /// Describes the consumer groups of a stream. This is the command `XINFO GROUPS`.
-  @_disfavoredOverload public static func xinfoGroups(_ key: some KeyspaceBytes) -> Self
-  where Value == [StreamGroupInfo] { Self(.init("XINFO").word("GROUPS").value(key)) { try $0.asStreamGroups() } }
+  public static func xinfoGroups(_ key: some KeyspaceBytes) -> Self where Value == [StreamGroupInfo] {
+    Self(.init("XINFO").word("GROUPS").value(key)) { try $0.asStreamGroups() }
+  }
   /// Gives pending entries back to their group. This is the command `XNACK`.
-  @_disfavoredOverload public static func xnack(
+  public static func xnack(
     _ key: some KeyspaceBytes, group: some KeyspaceBytes, mode: XNACK.Mode, ids: [some KeyspaceBytes],
     count: Int? = nil, force: Bool = false
   ) -> Self where Value == Int {
@@ -479,13 +380,13 @@ extension KeyspaceCommand {
     ) { try $0.asInteger() }
   }
   /// Lists the messages that a group has not acknowledged. This is the command `XPENDING`.
-  @_disfavoredOverload public static func xpending(
-    _ key: some KeyspaceBytes, group: some KeyspaceBytes, filters: XPENDING.Filters? = nil
-  ) -> Self where Value == StreamPending {
+  public static func xpending(_ key: some KeyspaceBytes, group: some KeyspaceBytes, filters: XPENDING.Filters? = nil)
+    -> Self where Value == StreamPending
+  {
     Self(.init("XPENDING").value(key).value(group).part(filters)) { try $0.asStreamPending(hasFilters: filters != nil) }
   }
   /// Returns messages of streams to a group's consumer, and may wait for some. This is the command `XREADGROUP`.
-  @_disfavoredOverload public static func xreadgroup(
+  public static func xreadgroup(
     groupBlock: XREADGROUP.GroupBlock, count: Int? = nil, minIdleTime: Int? = nil, noack: Bool = false,
     streams: XREADGROUP.Streams
   ) -> Self where Value == [StreamEntries] {

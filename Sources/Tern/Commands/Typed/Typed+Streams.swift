@@ -2,33 +2,72 @@
 
 /// The types of the options that the command `XADD` takes.
 public enum XADD {
+  /// Arguments that `XADD` takes together: `pid iid`.
+  public struct Ids: KeyspaceRequestPart, Hashable, Sendable {
+    /// The option `pid` of `XADD`.
+    public var pid: Bytes
+    /// The option `iid` of `XADD`.
+    public var iid: Bytes
+    /// Creates the arguments `pid iid` of `XADD`.
+    public init(pid: some KeyspaceBytes, iid: some KeyspaceBytes) {
+      self.pid = Bytes(pid)
+      self.iid = Bytes(iid)
+    }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(pid).value(iid) }
+  }
+
+  /// A choice between these options of `XADD`: `IDMPAUTO pid | IDMP pid iid`.
+  public struct Idmp: KeyspaceRequestPart, Hashable, Sendable {
+    private enum Choice: Hashable {
+      case auto(Bytes)
+      case ids(Ids)
+    }
+    private let choice: Choice
+    /// Skips the entry if this producer has recently added the same content. This is `IDMPAUTO pid` in the syntax of
+    /// `XADD`.
+    public static func auto(_ value: Bytes) -> Self { Self(choice: .auto(value)) }
+    /// Skips the entry if this producer has recently added one with the same idempotency id. This is `IDMP pid iid` in
+    /// the syntax of `XADD`.
+    public static func ids(_ value: Ids) -> Self { Self(choice: .ids(value)) }
+
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+      switch choice {
+      case .auto(let value): request.value(value, after: "IDMPAUTO")
+      case .ids(let value): request.part(value, after: "IDMP")
+      }
+    }
+  }
+
   /// A choice between these options of `XADD`: `MAXLEN | MINID`.
-  public enum Strategy: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Strategy: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Trims the stream to a maximum number of entries. This is `MAXLEN` in the syntax of `XADD`.
-    case maxlen = "MAXLEN"
+    public static let maxlen = Self(word: "MAXLEN")
     /// Removes the entries whose ids are below the threshold. This is `MINID` in the syntax of `XADD`.
-    case minid = "MINID"
+    public static let minid = Self(word: "MINID")
   }
 
   /// A choice between these options of `XADD`: `= | ~`.
-  public enum Operator: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Operator: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Trims exactly to the threshold. This is `=` in the syntax of `XADD`.
-    case equal = "="
+    public static let equal = Self(word: "=")
     /// Trims approximately, which is faster but may keep some more entries. This is `~` in the syntax of `XADD`.
-    case approximately = "~"
+    public static let approximately = Self(word: "~")
   }
 
   /// A choice between these options of `XADD`: `KEEPREF | DELREF | ACKED`.
-  public enum Condition: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Condition: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Removes entries, but leaves them in the pending lists of consumer groups. This is `KEEPREF` in the syntax of
     /// `XADD`.
-    case keepref = "KEEPREF"
+    public static let keepref = Self(word: "KEEPREF")
     /// Removes entries, and also removes them from the pending lists of all consumer groups. This is `DELREF` in the
     /// syntax of `XADD`.
-    case delref = "DELREF"
+    public static let delref = Self(word: "DELREF")
     /// Removes only the entries that all consumer groups have read and acknowledged. This is `ACKED` in the syntax of
     /// `XADD`.
-    case acked = "ACKED"
+    public static let acked = Self(word: "ACKED")
   }
 
   /// Arguments that `XADD` takes together: `<MAXLEN | MINID> [= | ~] threshold [LIMIT count] [KEEPREF | DELREF |
@@ -64,14 +103,19 @@ public enum XADD {
   }
 
   /// A choice between these options of `XADD`: `* | id`.
-  public enum IdSelector: KeyspaceRequestPart, Hashable, Sendable {
+  public struct IdSelector: KeyspaceRequestPart, Hashable, Sendable {
+    private enum Choice: Hashable {
+      case autoId
+      case id(Bytes)
+    }
+    private let choice: Choice
     /// Lets the server choose the new entry's id. This is `*` in the syntax of `XADD`.
-    case autoId
+    public static let autoId = Self(choice: .autoId)
     /// Gives the new entry this id. This is `id` in the syntax of `XADD`.
-    case id(Bytes)
+    public static func id(_ value: Bytes) -> Self { Self(choice: .id(value)) }
 
     package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
-      switch self {
+      switch choice {
       case .autoId: request.word("*")
       case .id(let value): request.value(value)
       }
@@ -96,16 +140,17 @@ public enum XADD {
 /// The types of the options that the command `XDELEX` takes.
 public enum XDELEX {
   /// A choice between these options of `XDELEX`: `KEEPREF | DELREF | ACKED`.
-  public enum Condition: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Condition: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Removes entries, but leaves them in the pending lists of consumer groups. This is `KEEPREF` in the syntax of
     /// `XDELEX`.
-    case keepref = "KEEPREF"
+    public static let keepref = Self(word: "KEEPREF")
     /// Removes entries, and also removes them from the pending lists of all consumer groups. This is `DELREF` in the
     /// syntax of `XDELEX`.
-    case delref = "DELREF"
+    public static let delref = Self(word: "DELREF")
     /// Removes only the entries that all consumer groups have read and acknowledged. This is `ACKED` in the syntax of
     /// `XDELEX`.
-    case acked = "ACKED"
+    public static let acked = Self(word: "ACKED")
   }
 }
 
@@ -146,32 +191,35 @@ public enum XREAD {
 /// The types of the options that the command `XTRIM` takes.
 public enum XTRIM {
   /// A choice between these options of `XTRIM`: `MAXLEN | MINID`.
-  public enum Strategy: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Strategy: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Trims the stream to a maximum number of entries. This is `MAXLEN` in the syntax of `XTRIM`.
-    case maxlen = "MAXLEN"
+    public static let maxlen = Self(word: "MAXLEN")
     /// Removes the entries whose ids are below the threshold. This is `MINID` in the syntax of `XTRIM`.
-    case minid = "MINID"
+    public static let minid = Self(word: "MINID")
   }
 
   /// A choice between these options of `XTRIM`: `= | ~`.
-  public enum Operator: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Operator: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Trims exactly to the threshold. This is `=` in the syntax of `XTRIM`.
-    case equal = "="
+    public static let equal = Self(word: "=")
     /// Trims approximately, which is faster but may keep some more entries. This is `~` in the syntax of `XTRIM`.
-    case approximately = "~"
+    public static let approximately = Self(word: "~")
   }
 
   /// A choice between these options of `XTRIM`: `KEEPREF | DELREF | ACKED`.
-  public enum Condition: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Condition: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Removes entries, but leaves them in the pending lists of consumer groups. This is `KEEPREF` in the syntax of
     /// `XTRIM`.
-    case keepref = "KEEPREF"
+    public static let keepref = Self(word: "KEEPREF")
     /// Removes entries, and also removes them from the pending lists of all consumer groups. This is `DELREF` in the
     /// syntax of `XTRIM`.
-    case delref = "DELREF"
+    public static let delref = Self(word: "DELREF")
     /// Removes only the entries that all consumer groups have read and acknowledged. This is `ACKED` in the syntax of
     /// `XTRIM`.
-    case acked = "ACKED"
+    public static let acked = Self(word: "ACKED")
   }
 
   /// Arguments that `XTRIM` takes together: `<MAXLEN | MINID> [= | ~] threshold [LIMIT count] [KEEPREF | DELREF |
@@ -235,8 +283,9 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// This is the command `XREAD`, available since Redis 5.0.0. Complexity: O(N) in the entries returned.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload public func xread(count: Int? = nil, streams: XREAD.Streams) throws(TernError) -> [StreamEntries]
-  { try run(.xread(count: count, streams: streams)) }
+  public func xread(count: Int? = nil, streams: XREAD.Streams) throws(TernError) -> [StreamEntries] {
+    try run(.xread(count: count, streams: streams))
+  }
 
   /// Returns the entries with ids in a range, backwards.
   ///
@@ -253,10 +302,10 @@ extension KeyspaceWriting where Self: ~Copyable {
   /// This is the command `XADD`, available since Redis 5.0.0. Complexity: O(1); O(N) in the entries trimmed.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
   @discardableResult public func xadd(
-    _ key: some KeyspaceBytes, nomkstream: Bool = false, trim: XADD.Trim? = nil, idSelector: XADD.IdSelector,
-    data: [XADD.Data]
+    _ key: some KeyspaceBytes, nomkstream: Bool = false, idmp: XADD.Idmp? = nil, trim: XADD.Trim? = nil,
+    idSelector: XADD.IdSelector, data: [XADD.Data]
   ) throws(TernError) -> Bytes? {
-    try run(.xadd(key, nomkstream: nomkstream, trim: trim, idSelector: idSelector, data: data))
+    try run(.xadd(key, nomkstream: nomkstream, idmp: idmp, trim: trim, idSelector: idSelector, data: data))
   }
 
   /// Sets how long a stream remembers the messages of a producer, and how many.
@@ -301,132 +350,55 @@ extension KeyspaceWriting where Self: ~Copyable {
   }
 }
 
-extension Node {
-  /// Returns stream entries after the given ids, optionally waiting for them.
-  ///
-  /// This is the command `XREAD`, available since Redis 5.0.0. Complexity: O(N) in the entries returned.
-  /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see
-  ///   <doc:TypedCommands#Errors>.
-  @_disfavoredOverload public func xread(count: Int? = nil, milliseconds: Int, streams: XREAD.Streams) async throws
-    -> [StreamEntries]
-  {
-    try await executeWaiting(
-      .init("XREAD").part(count, after: "COUNT").value(milliseconds, after: "BLOCK").part(streams, after: "STREAMS")
-    ).asStreams()
-  }
-}
-
-extension Leader {
-  /// Appends an entry to a stream. This is the command `XADD`.
-  @discardableResult public func xadd(
-    _ key: some KeyspaceBytes, nomkstream: Bool = false, trim: XADD.Trim? = nil, idSelector: XADD.IdSelector,
-    data: [XADD.Data]
-  ) async throws -> Bytes? {
-    try await run(.xadd(key, nomkstream: nomkstream, trim: trim, idSelector: idSelector, data: data))
-  }
-  /// Sets how long a stream remembers the messages of a producer, and how many. This is the command `XCFGSET`.
-  public func xcfgset(_ key: some KeyspaceBytes, idmpDuration: Int? = nil, idmpMaxsize: Int? = nil) async throws {
-    try await run(.xcfgset(key, idmpDuration: idmpDuration, idmpMaxsize: idmpMaxsize))
-  }
-  /// Removes entries of a stream. This is the command `XDEL`.
-  @discardableResult public func xdel(_ key: some KeyspaceBytes, ids: [some KeyspaceBytes]) async throws -> Int {
-    try await run(.xdel(key, ids: ids))
-  }
-  /// Removes entries of a stream, with or without what consumer groups remember of them. This is the command `XDELEX`.
-  @discardableResult public func xdelex(
-    _ key: some KeyspaceBytes, condition: XDELEX.Condition? = nil, ids: [some KeyspaceBytes]
-  ) async throws -> [Int] { try await run(.xdelex(key, condition: condition, ids: ids)) }
-  /// Describes a stream. This is the command `XINFO STREAM`.
-  public func xinfoStream(_ key: some KeyspaceBytes, fullBlock: XINFOSTREAM.FullBlock? = nil) async throws -> StreamInfo
-  { try await run(.xinfoStream(key, fullBlock: fullBlock)) }
-  /// Counts the entries of a stream. This is the command `XLEN`.
-  public func xlen(_ key: some KeyspaceBytes) async throws -> Int { try await run(.xlen(key)) }
-  /// Returns the entries with ids in a range. This is the command `XRANGE`.
-  public func xrange(_ key: some KeyspaceBytes, start: some KeyspaceBytes, end: some KeyspaceBytes, count: Int? = nil)
-    async throws -> [KeyspaceContent.Entry]
-  { try await run(.xrange(key, start: start, end: end, count: count)) }
-  /// Returns stream entries after the given ids, optionally waiting for them. This is the command `XREAD`.
-  @_disfavoredOverload public func xread(count: Int? = nil, streams: XREAD.Streams) async throws -> [StreamEntries] {
-    try await run(.xread(count: count, streams: streams))
-  }
-  /// Returns the entries with ids in a range, backwards. This is the command `XREVRANGE`.
-  public func xrevrange(
-    _ key: some KeyspaceBytes, end: some KeyspaceBytes, start: some KeyspaceBytes, count: Int? = nil
-  ) async throws -> [KeyspaceContent.Entry] { try await run(.xrevrange(key, end: end, start: start, count: count)) }
-  /// Sets the last id of a stream, for replication. This is the command `XSETID`.
-  public func xsetid(
-    _ key: some KeyspaceBytes, lastId: some KeyspaceBytes, entriesAdded: Int? = nil, maxDeletedId: Bytes? = nil
-  ) async throws { try await run(.xsetid(key, lastId: lastId, entriesAdded: entriesAdded, maxDeletedId: maxDeletedId)) }
-  /// Removes old entries of a stream. This is the command `XTRIM`.
-  @discardableResult public func xtrim(_ key: some KeyspaceBytes, trim: XTRIM.Trim) async throws -> Int {
-    try await run(.xtrim(key, trim: trim))
-  }
-}
-
-extension KeyspaceLeading {
-  /// Returns stream entries after the given ids, optionally waiting for them. This is the command `XREAD`. See
-  /// <doc:Messages#Wait-for-elements>.
-  @_disfavoredOverload public func xread(count: Int? = nil, milliseconds: Int, streams: XREAD.Streams) async throws
-    -> [StreamEntries]
-  {
-    try await executeWaiting(
-      .init("XREAD").part(count, after: "COUNT").value(milliseconds, after: "BLOCK").part(streams, after: "STREAMS")
-    ).asStreams()
-  }
-}
-
 extension KeyspaceCommand {
   /// Appends an entry to a stream. This is the command `XADD`.
-  @_disfavoredOverload public static func xadd(
-    _ key: some KeyspaceBytes, nomkstream: Bool = false, trim: XADD.Trim? = nil, idSelector: XADD.IdSelector,
-    data: [XADD.Data]
+  public static func xadd(
+    _ key: some KeyspaceBytes, nomkstream: Bool = false, idmp: XADD.Idmp? = nil, trim: XADD.Trim? = nil,
+    idSelector: XADD.IdSelector, data: [XADD.Data]
   ) -> Self where Value == Bytes? {
-    Self(.init("XADD").value(key).word("NOMKSTREAM", if: nomkstream).part(trim).part(idSelector).parts(data)) {
-      try $0.asOptionalBytes()
-    }
+    Self(.init("XADD").value(key).word("NOMKSTREAM", if: nomkstream).part(idmp).part(trim).part(idSelector).parts(data))
+    { try $0.asOptionalBytes() }
   }
   /// Sets how long a stream remembers the messages of a producer, and how many. This is the command `XCFGSET`.
-  @_disfavoredOverload public static func xcfgset(
-    _ key: some KeyspaceBytes, idmpDuration: Int? = nil, idmpMaxsize: Int? = nil
-  ) -> Self where Value == Void {
+  public static func xcfgset(_ key: some KeyspaceBytes, idmpDuration: Int? = nil, idmpMaxsize: Int? = nil) -> Self
+  where Value == Void {
     Self(
       .init("XCFGSET").value(key).part(idmpDuration, after: "IDMP-DURATION").part(idmpMaxsize, after: "IDMP-MAXSIZE")
     ) { _ in }
   }
   /// Removes entries of a stream. This is the command `XDEL`.
-  @_disfavoredOverload public static func xdel(_ key: some KeyspaceBytes, ids: [some KeyspaceBytes]) -> Self
-  where Value == Int { Self(.init("XDEL").value(key).values(ids)) { try $0.asInteger() } }
+  public static func xdel(_ key: some KeyspaceBytes, ids: [some KeyspaceBytes]) -> Self where Value == Int {
+    Self(.init("XDEL").value(key).values(ids)) { try $0.asInteger() }
+  }
   /// Removes entries of a stream, with or without what consumer groups remember of them. This is the command `XDELEX`.
-  @_disfavoredOverload public static func xdelex(
-    _ key: some KeyspaceBytes, condition: XDELEX.Condition? = nil, ids: [some KeyspaceBytes]
-  ) -> Self where Value == [Int] {
+  public static func xdelex(_ key: some KeyspaceBytes, condition: XDELEX.Condition? = nil, ids: [some KeyspaceBytes])
+    -> Self where Value == [Int]
+  {
     Self(.init("XDELEX").value(key).part(condition).value(ids.count, after: "IDS").values(ids)) {
       try $0.asIntegerArray()
     }
   }
   /// Describes a stream. This is the command `XINFO STREAM`.
-  @_disfavoredOverload public static func xinfoStream(
-    _ key: some KeyspaceBytes, fullBlock: XINFOSTREAM.FullBlock? = nil
-  ) -> Self where Value == StreamInfo {
+  public static func xinfoStream(_ key: some KeyspaceBytes, fullBlock: XINFOSTREAM.FullBlock? = nil) -> Self
+  where Value == StreamInfo {
     Self(.init("XINFO").word("STREAM").value(key).part(fullBlock)) { try $0.asStreamInfo(isFull: fullBlock != nil) }
   }
   /// Counts the entries of a stream. This is the command `XLEN`.
-  @_disfavoredOverload public static func xlen(_ key: some KeyspaceBytes) -> Self where Value == Int {
+  public static func xlen(_ key: some KeyspaceBytes) -> Self where Value == Int {
     Self(.init("XLEN").value(key)) { try $0.asInteger() }
   }
   /// Returns the entries with ids in a range. This is the command `XRANGE`.
-  @_disfavoredOverload public static func xrange(
+  public static func xrange(
     _ key: some KeyspaceBytes, start: some KeyspaceBytes, end: some KeyspaceBytes, count: Int? = nil
   ) -> Self where Value == [KeyspaceContent.Entry] {
     Self(.init("XRANGE").value(key).value(start).value(end).part(count, after: "COUNT")) { try $0.asStreamEntryArray() }
   }
   /// Returns stream entries after the given ids, optionally waiting for them. This is the command `XREAD`.
-  @_disfavoredOverload public static func xread(count: Int? = nil, streams: XREAD.Streams) -> Self
-  where Value == [StreamEntries] {
+  public static func xread(count: Int? = nil, streams: XREAD.Streams) -> Self where Value == [StreamEntries] {
     Self(.init("XREAD").part(count, after: "COUNT").part(streams, after: "STREAMS")) { try $0.asStreams() }
   }
   /// Returns the entries with ids in a range, backwards. This is the command `XREVRANGE`.
-  @_disfavoredOverload public static func xrevrange(
+  public static func xrevrange(
     _ key: some KeyspaceBytes, end: some KeyspaceBytes, start: some KeyspaceBytes, count: Int? = nil
   ) -> Self where Value == [KeyspaceContent.Entry] {
     Self(.init("XREVRANGE").value(key).value(end).value(start).part(count, after: "COUNT")) {
@@ -434,7 +406,7 @@ extension KeyspaceCommand {
     }
   }
   /// Sets the last id of a stream, for replication. This is the command `XSETID`.
-  @_disfavoredOverload public static func xsetid(
+  public static func xsetid(
     _ key: some KeyspaceBytes, lastId: some KeyspaceBytes, entriesAdded: Int? = nil, maxDeletedId: Bytes? = nil
   ) -> Self where Value == Void {
     Self(
@@ -443,6 +415,7 @@ extension KeyspaceCommand {
     ) { _ in }
   }
   /// Removes old entries of a stream. This is the command `XTRIM`.
-  @_disfavoredOverload public static func xtrim(_ key: some KeyspaceBytes, trim: XTRIM.Trim) -> Self
-  where Value == Int { Self(.init("XTRIM").value(key).part(trim)) { try $0.asInteger() } }
+  public static func xtrim(_ key: some KeyspaceBytes, trim: XTRIM.Trim) -> Self where Value == Int {
+    Self(.init("XTRIM").value(key).part(trim)) { try $0.asInteger() }
+  }
 }

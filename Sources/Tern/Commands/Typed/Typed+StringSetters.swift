@@ -40,30 +40,39 @@ public enum MSETEX {
   }
 
   /// A choice between these options of `MSETEX`: `NX | XX`.
-  public enum Condition: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Condition: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Writes only if none of the keys exists. This is `NX` in the syntax of `MSETEX`.
-    case nx = "NX"
+    public static let nx = Self(word: "NX")
     /// Writes only if all of the keys exist. This is `XX` in the syntax of `MSETEX`.
-    case xx = "XX"
+    public static let xx = Self(word: "XX")
   }
 
   /// A choice between these options of `MSETEX`: `EX seconds | PX milliseconds | EXAT unix-time-seconds | PXAT
   /// unix-time-milliseconds | KEEPTTL`.
-  public enum Expiration: KeyspaceRequestPart, Hashable, Sendable {
+  public struct Expiration: KeyspaceRequestPart, Hashable, Sendable {
+    private enum Choice: Hashable {
+      case seconds(Int)
+      case milliseconds(Int)
+      case unixTimeSeconds(Date)
+      case unixTimeMilliseconds(Date)
+      case keepttl
+    }
+    private let choice: Choice
     /// Sets an expiry this many seconds from now. This is `EX seconds` in the syntax of `MSETEX`.
-    case seconds(Int)
+    public static func seconds(_ value: Int) -> Self { Self(choice: .seconds(value)) }
     /// Sets an expiry this many milliseconds from now. This is `PX milliseconds` in the syntax of `MSETEX`.
-    case milliseconds(Int)
+    public static func milliseconds(_ value: Int) -> Self { Self(choice: .milliseconds(value)) }
     /// Sets an expiry at this time, in whole seconds. This is `EXAT unix-time-seconds` in the syntax of `MSETEX`.
-    case unixTimeSeconds(Date)
+    public static func unixTimeSeconds(_ value: Date) -> Self { Self(choice: .unixTimeSeconds(value)) }
     /// Sets an expiry at this time, in whole milliseconds. This is `PXAT unix-time-milliseconds` in the syntax of
     /// `MSETEX`.
-    case unixTimeMilliseconds(Date)
+    public static func unixTimeMilliseconds(_ value: Date) -> Self { Self(choice: .unixTimeMilliseconds(value)) }
     /// Keeps the existing expiry. This is `KEEPTTL` in the syntax of `MSETEX`.
-    case keepttl
+    public static let keepttl = Self(choice: .keepttl)
 
     package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
-      switch self {
+      switch choice {
       case .seconds(let value): request.value(value, after: "EX")
       case .milliseconds(let value): request.value(value, after: "PX")
       case .unixTimeSeconds(let value): request.time(value, after: "EXAT", inMilliseconds: false)
@@ -95,24 +104,33 @@ public enum MSETNX {
 public enum SET {
   /// A choice between these options of `SET`: `NX | XX | IFEQ comparison-value | IFNE ifne-value | IFDEQ ifdeq-digest |
   /// IFDNE ifdne-digest`.
-  public enum Condition: KeyspaceRequestPart, Hashable, Sendable {
+  public struct Condition: KeyspaceRequestPart, Hashable, Sendable {
+    private enum Choice: Hashable {
+      case nx
+      case xx
+      case comparisonValue(Bytes)
+      case ifneValue(Bytes)
+      case ifdeqDigest(Bytes)
+      case ifdneDigest(Bytes)
+    }
+    private let choice: Choice
     /// Writes only if the key does not exist. This is `NX` in the syntax of `SET`.
-    case nx
+    public static let nx = Self(choice: .nx)
     /// Writes only if the key exists. This is `XX` in the syntax of `SET`.
-    case xx
+    public static let xx = Self(choice: .xx)
     /// Acts only if the key's current value equals this value. This is `IFEQ comparison-value` in the syntax of `SET`.
-    case comparisonValue(Bytes)
+    public static func comparisonValue(_ value: Bytes) -> Self { Self(choice: .comparisonValue(value)) }
     /// Acts only if the key's current value differs from this value. This is `IFNE ifne-value` in the syntax of `SET`.
-    case ifneValue(Bytes)
+    public static func ifneValue(_ value: Bytes) -> Self { Self(choice: .ifneValue(value)) }
     /// Acts only if the `DIGEST` of the key's current value equals this digest. This is `IFDEQ ifdeq-digest` in the
     /// syntax of `SET`.
-    case ifdeqDigest(Bytes)
+    public static func ifdeqDigest(_ value: Bytes) -> Self { Self(choice: .ifdeqDigest(value)) }
     /// Acts only if the `DIGEST` of the key's current value differs from this digest. This is `IFDNE ifdne-digest` in
     /// the syntax of `SET`.
-    case ifdneDigest(Bytes)
+    public static func ifdneDigest(_ value: Bytes) -> Self { Self(choice: .ifdneDigest(value)) }
 
     package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
-      switch self {
+      switch choice {
       case .nx: request.word("NX")
       case .xx: request.word("XX")
       case .comparisonValue(let value): request.value(value, after: "IFEQ")
@@ -125,21 +143,29 @@ public enum SET {
 
   /// A choice between these options of `SET`: `EX seconds | PX milliseconds | EXAT unix-time-seconds | PXAT
   /// unix-time-milliseconds | KEEPTTL`.
-  public enum Expiration: KeyspaceRequestPart, Hashable, Sendable {
+  public struct Expiration: KeyspaceRequestPart, Hashable, Sendable {
+    private enum Choice: Hashable {
+      case seconds(Int)
+      case milliseconds(Int)
+      case unixTimeSeconds(Date)
+      case unixTimeMilliseconds(Date)
+      case keepttl
+    }
+    private let choice: Choice
     /// Sets an expiry this many seconds from now. This is `EX seconds` in the syntax of `SET`.
-    case seconds(Int)
+    public static func seconds(_ value: Int) -> Self { Self(choice: .seconds(value)) }
     /// Sets an expiry this many milliseconds from now. This is `PX milliseconds` in the syntax of `SET`.
-    case milliseconds(Int)
+    public static func milliseconds(_ value: Int) -> Self { Self(choice: .milliseconds(value)) }
     /// Sets an expiry at this time, in whole seconds. This is `EXAT unix-time-seconds` in the syntax of `SET`.
-    case unixTimeSeconds(Date)
+    public static func unixTimeSeconds(_ value: Date) -> Self { Self(choice: .unixTimeSeconds(value)) }
     /// Sets an expiry at this time, in whole milliseconds. This is `PXAT unix-time-milliseconds` in the syntax of
     /// `SET`.
-    case unixTimeMilliseconds(Date)
+    public static func unixTimeMilliseconds(_ value: Date) -> Self { Self(choice: .unixTimeMilliseconds(value)) }
     /// Keeps the existing expiry. This is `KEEPTTL` in the syntax of `SET`.
-    case keepttl
+    public static let keepttl = Self(choice: .keepttl)
 
     package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
-      switch self {
+      switch choice {
       case .seconds(let value): request.value(value, after: "EX")
       case .milliseconds(let value): request.value(value, after: "PX")
       case .unixTimeSeconds(let value): request.time(value, after: "EXAT", inMilliseconds: false)
@@ -164,13 +190,13 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// This is the command `MSET`, available since Redis 1.0.1. Complexity: O(N) in the number of keys.
   /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload public func mset(data: [MSET.Data]) throws(TernError) { try run(.mset(data: data)) }
+  public func mset(data: [MSET.Data]) throws(TernError) { try run(.mset(data: data)) }
 
   /// Sets several keys at once, with an expiry for all of them, and if all or none of them exist.
   ///
   /// This is the command `MSETEX`, available since Redis 8.4.0. Complexity: O(N) in the number of keys.
   /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func msetex(
+  @discardableResult public func msetex(
     data: [MSETEX.Data], condition: MSETEX.Condition? = nil, expiration: MSETEX.Expiration? = nil
   ) throws(TernError) -> Int { try run(.msetex(data: data, condition: condition, expiration: expiration)) }
 
@@ -178,9 +204,7 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// This is the command `MSETNX`, available since Redis 1.0.1. Complexity: O(N) in the number of keys.
   /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload @discardableResult public func msetnx(data: [MSETNX.Data]) throws(TernError) -> Int {
-    try run(.msetnx(data: data))
-  }
+  @discardableResult public func msetnx(data: [MSETNX.Data]) throws(TernError) -> Int { try run(.msetnx(data: data)) }
 
   /// Sets a key to a string that expires after some milliseconds.
   ///
@@ -228,72 +252,29 @@ extension KeyspaceWriting where Self: ~Copyable {
   { try run(.setrange(key, offset: offset, value: value)) }
 }
 
-extension Leader {
-  /// Sets a key and returns what it held. This is the command `GETSET`.
-  @discardableResult public func getset(_ key: some KeyspaceBytes, value: some KeyspaceBytes) async throws -> Bytes? {
-    try await run(.getset(key, value: value))
-  }
-  /// Sets several keys at once. This is the command `MSET`.
-  @_disfavoredOverload public func mset(data: [MSET.Data]) async throws { try await run(.mset(data: data)) }
-  /// Sets several keys at once, with an expiry for all of them, and if all or none of them exist. This is the command
-  /// `MSETEX`.
-  @_disfavoredOverload @discardableResult public func msetex(
-    data: [MSETEX.Data], condition: MSETEX.Condition? = nil, expiration: MSETEX.Expiration? = nil
-  ) async throws -> Int { try await run(.msetex(data: data, condition: condition, expiration: expiration)) }
-  /// Sets several keys at once, if none of them exists. This is the command `MSETNX`.
-  @_disfavoredOverload @discardableResult public func msetnx(data: [MSETNX.Data]) async throws -> Int {
-    try await run(.msetnx(data: data))
-  }
-  /// Sets a key to a string that expires after some milliseconds. This is the command `PSETEX`.
-  public func psetex(_ key: some KeyspaceBytes, milliseconds: Int, value: some KeyspaceBytes) async throws {
-    try await run(.psetex(key, milliseconds: milliseconds, value: value))
-  }
-  /// Sets a key to a string, whatever it held. This is the command `SET`.
-  @discardableResult public func set(
-    _ key: some KeyspaceBytes, value: some KeyspaceBytes, condition: SET.Condition? = nil, get: Bool = false,
-    expiration: SET.Expiration? = nil
-  ) async throws -> Bytes? {
-    try await run(.set(key, value: value, condition: condition, get: get, expiration: expiration))
-  }
-  /// Sets a key to a string that expires after some seconds. This is the command `SETEX`.
-  public func setex(_ key: some KeyspaceBytes, seconds: Int, value: some KeyspaceBytes) async throws {
-    try await run(.setex(key, seconds: seconds, value: value))
-  }
-  /// Sets a key to a string, if it does not exist. This is the command `SETNX`.
-  @discardableResult public func setnx(_ key: some KeyspaceBytes, value: some KeyspaceBytes) async throws -> Int {
-    try await run(.setnx(key, value: value))
-  }
-  /// Overwrites a part of the string at a key, padding it with zero bytes. This is the command `SETRANGE`.
-  @discardableResult public func setrange(_ key: some KeyspaceBytes, offset: Int, value: some KeyspaceBytes)
-    async throws -> Int
-  { try await run(.setrange(key, offset: offset, value: value)) }
-}
-
 extension KeyspaceCommand {
   /// Sets a key and returns what it held. This is the command `GETSET`.
-  @_disfavoredOverload public static func getset(_ key: some KeyspaceBytes, value: some KeyspaceBytes) -> Self
-  where Value == Bytes? { Self(.init("GETSET").value(key).value(value)) { try $0.asOptionalBytes() } }
-  /// Sets several keys at once. This is the command `MSET`.
-  @_disfavoredOverload public static func mset(data: [MSET.Data]) -> Self where Value == Void {
-    Self(.init("MSET").parts(data)) { _ in }
+  public static func getset(_ key: some KeyspaceBytes, value: some KeyspaceBytes) -> Self where Value == Bytes? {
+    Self(.init("GETSET").value(key).value(value)) { try $0.asOptionalBytes() }
   }
+  /// Sets several keys at once. This is the command `MSET`.
+  public static func mset(data: [MSET.Data]) -> Self where Value == Void { Self(.init("MSET").parts(data)) { _ in } }
   /// Sets several keys at once, with an expiry for all of them, and if all or none of them exist. This is the command
   /// `MSETEX`.
-  @_disfavoredOverload public static func msetex(
+  public static func msetex(
     data: [MSETEX.Data], condition: MSETEX.Condition? = nil, expiration: MSETEX.Expiration? = nil
   ) -> Self where Value == Int {
     Self(.init("MSETEX").value(data.count).parts(data).part(condition).part(expiration)) { try $0.asInteger() }
   }
   /// Sets several keys at once, if none of them exists. This is the command `MSETNX`.
-  @_disfavoredOverload public static func msetnx(data: [MSETNX.Data]) -> Self where Value == Int {
+  public static func msetnx(data: [MSETNX.Data]) -> Self where Value == Int {
     Self(.init("MSETNX").parts(data)) { try $0.asInteger() }
   }
   /// Sets a key to a string that expires after some milliseconds. This is the command `PSETEX`.
-  @_disfavoredOverload public static func psetex(
-    _ key: some KeyspaceBytes, milliseconds: Int, value: some KeyspaceBytes
-  ) -> Self where Value == Void { Self(.init("PSETEX").value(key).value(milliseconds).value(value)) { _ in } }
+  public static func psetex(_ key: some KeyspaceBytes, milliseconds: Int, value: some KeyspaceBytes) -> Self
+  where Value == Void { Self(.init("PSETEX").value(key).value(milliseconds).value(value)) { _ in } }
   /// Sets a key to a string, whatever it held. This is the command `SET`.
-  @_disfavoredOverload public static func set(
+  public static func set(
     _ key: some KeyspaceBytes, value: some KeyspaceBytes, condition: SET.Condition? = nil, get: Bool = false,
     expiration: SET.Expiration? = nil
   ) -> Self where Value == Bytes? {
@@ -302,14 +283,13 @@ extension KeyspaceCommand {
     }
   }
   /// Sets a key to a string that expires after some seconds. This is the command `SETEX`.
-  @_disfavoredOverload public static func setex(_ key: some KeyspaceBytes, seconds: Int, value: some KeyspaceBytes)
-    -> Self where Value == Void
-  { Self(.init("SETEX").value(key).value(seconds).value(value)) { _ in } }
+  public static func setex(_ key: some KeyspaceBytes, seconds: Int, value: some KeyspaceBytes) -> Self
+  where Value == Void { Self(.init("SETEX").value(key).value(seconds).value(value)) { _ in } }
   /// Sets a key to a string, if it does not exist. This is the command `SETNX`.
-  @_disfavoredOverload public static func setnx(_ key: some KeyspaceBytes, value: some KeyspaceBytes) -> Self
-  where Value == Int { Self(.init("SETNX").value(key).value(value)) { try $0.asInteger() } }
+  public static func setnx(_ key: some KeyspaceBytes, value: some KeyspaceBytes) -> Self where Value == Int {
+    Self(.init("SETNX").value(key).value(value)) { try $0.asInteger() }
+  }
   /// Overwrites a part of the string at a key, padding it with zero bytes. This is the command `SETRANGE`.
-  @_disfavoredOverload public static func setrange(_ key: some KeyspaceBytes, offset: Int, value: some KeyspaceBytes)
-    -> Self where Value == Int
-  { Self(.init("SETRANGE").value(key).value(offset).value(value)) { try $0.asInteger() } }
+  public static func setrange(_ key: some KeyspaceBytes, offset: Int, value: some KeyspaceBytes) -> Self
+  where Value == Int { Self(.init("SETRANGE").value(key).value(offset).value(value)) { try $0.asInteger() } }
 }

@@ -10,22 +10,29 @@
 public enum DELEX {
   /// A choice between these options of `DELEX`: `IFEQ comparison-value | IFNE ifne-value | IFDEQ ifdeq-digest | IFDNE
   /// ifdne-digest`.
-  public enum Condition: KeyspaceRequestPart, Hashable, Sendable {
+  public struct Condition: KeyspaceRequestPart, Hashable, Sendable {
+    private enum Choice: Hashable {
+      case comparisonValue(Bytes)
+      case ifneValue(Bytes)
+      case ifdeqDigest(Bytes)
+      case ifdneDigest(Bytes)
+    }
+    private let choice: Choice
     /// Acts only if the key's current value equals this value. This is `IFEQ comparison-value` in the syntax of
     /// `DELEX`.
-    case comparisonValue(Bytes)
+    public static func comparisonValue(_ value: Bytes) -> Self { Self(choice: .comparisonValue(value)) }
     /// Acts only if the key's current value differs from this value. This is `IFNE ifne-value` in the syntax of
     /// `DELEX`.
-    case ifneValue(Bytes)
+    public static func ifneValue(_ value: Bytes) -> Self { Self(choice: .ifneValue(value)) }
     /// Acts only if the `DIGEST` of the key's current value equals this digest. This is `IFDEQ ifdeq-digest` in the
     /// syntax of `DELEX`.
-    case ifdeqDigest(Bytes)
+    public static func ifdeqDigest(_ value: Bytes) -> Self { Self(choice: .ifdeqDigest(value)) }
     /// Acts only if the `DIGEST` of the key's current value differs from this digest. This is `IFDNE ifdne-digest` in
     /// the syntax of `DELEX`.
-    case ifdneDigest(Bytes)
+    public static func ifdneDigest(_ value: Bytes) -> Self { Self(choice: .ifdneDigest(value)) }
 
     package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
-      switch self {
+      switch choice {
       case .comparisonValue(let value): request.value(value, after: "IFEQ")
       case .ifneValue(let value): request.value(value, after: "IFNE")
       case .ifdeqDigest(let value): request.value(value, after: "IFDEQ")
@@ -39,21 +46,29 @@ public enum DELEX {
 public enum GETEX {
   /// A choice between these options of `GETEX`: `EX seconds | PX milliseconds | EXAT unix-time-seconds | PXAT
   /// unix-time-milliseconds | PERSIST`.
-  public enum Expiration: KeyspaceRequestPart, Hashable, Sendable {
+  public struct Expiration: KeyspaceRequestPart, Hashable, Sendable {
+    private enum Choice: Hashable {
+      case seconds(Int)
+      case milliseconds(Int)
+      case unixTimeSeconds(Date)
+      case unixTimeMilliseconds(Date)
+      case persist
+    }
+    private let choice: Choice
     /// Sets an expiry this many seconds from now. This is `EX seconds` in the syntax of `GETEX`.
-    case seconds(Int)
+    public static func seconds(_ value: Int) -> Self { Self(choice: .seconds(value)) }
     /// Sets an expiry this many milliseconds from now. This is `PX milliseconds` in the syntax of `GETEX`.
-    case milliseconds(Int)
+    public static func milliseconds(_ value: Int) -> Self { Self(choice: .milliseconds(value)) }
     /// Sets an expiry at this time, in whole seconds. This is `EXAT unix-time-seconds` in the syntax of `GETEX`.
-    case unixTimeSeconds(Date)
+    public static func unixTimeSeconds(_ value: Date) -> Self { Self(choice: .unixTimeSeconds(value)) }
     /// Sets an expiry at this time, in whole milliseconds. This is `PXAT unix-time-milliseconds` in the syntax of
     /// `GETEX`.
-    case unixTimeMilliseconds(Date)
+    public static func unixTimeMilliseconds(_ value: Date) -> Self { Self(choice: .unixTimeMilliseconds(value)) }
     /// Removes the existing expiry. This is `PERSIST` in the syntax of `GETEX`.
-    case persist
+    public static let persist = Self(choice: .persist)
 
     package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
-      switch self {
+      switch choice {
       case .seconds(let value): request.value(value, after: "EX")
       case .milliseconds(let value): request.value(value, after: "PX")
       case .unixTimeSeconds(let value): request.time(value, after: "EXAT", inMilliseconds: false)
@@ -67,22 +82,28 @@ public enum GETEX {
 /// The types of the options that the command `INCREX` takes.
 public enum INCREX {
   /// A choice between these options of `INCREX`: `NX | XX`.
-  public enum Condition: String, KeyspaceRequestWord, Hashable, Sendable {
+  public struct Condition: KeyspaceRequestWord, Hashable, Sendable {
+    package let word: String
     /// Writes only if the key does not exist. This is `NX` in the syntax of `INCREX`.
-    case nx = "NX"
+    public static let nx = Self(word: "NX")
     /// Writes only if the key exists. This is `XX` in the syntax of `INCREX`.
-    case xx = "XX"
+    public static let xx = Self(word: "XX")
   }
 
   /// A choice between these options of `INCREX`: `BYFLOAT float | BYINT integer`.
-  public enum Increment: KeyspaceRequestPart, Hashable, Sendable {
+  public struct Increment: KeyspaceRequestPart, Hashable, Sendable {
+    private enum Choice: Hashable {
+      case float(Double)
+      case integer(Int)
+    }
+    private let choice: Choice
     /// Adds this floating-point number. This is `BYFLOAT float` in the syntax of `INCREX`.
-    case float(Double)
+    public static func float(_ value: Double) -> Self { Self(choice: .float(value)) }
     /// Adds this integer. This is `BYINT integer` in the syntax of `INCREX`.
-    case integer(Int)
+    public static func integer(_ value: Int) -> Self { Self(choice: .integer(value)) }
 
     package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
-      switch self {
+      switch choice {
       case .float(let value): request.value(value, after: "BYFLOAT")
       case .integer(let value): request.value(value, after: "BYINT")
       }
@@ -91,21 +112,29 @@ public enum INCREX {
 
   /// A choice between these options of `INCREX`: `EX seconds | PX milliseconds | EXAT unix-time-seconds | PXAT
   /// unix-time-milliseconds | PERSIST`.
-  public enum Expiration: KeyspaceRequestPart, Hashable, Sendable {
+  public struct Expiration: KeyspaceRequestPart, Hashable, Sendable {
+    private enum Choice: Hashable {
+      case seconds(Int)
+      case milliseconds(Int)
+      case unixTimeSeconds(Date)
+      case unixTimeMilliseconds(Date)
+      case persist
+    }
+    private let choice: Choice
     /// Sets an expiry this many seconds from now. This is `EX seconds` in the syntax of `INCREX`.
-    case seconds(Int)
+    public static func seconds(_ value: Int) -> Self { Self(choice: .seconds(value)) }
     /// Sets an expiry this many milliseconds from now. This is `PX milliseconds` in the syntax of `INCREX`.
-    case milliseconds(Int)
+    public static func milliseconds(_ value: Int) -> Self { Self(choice: .milliseconds(value)) }
     /// Sets an expiry at this time, in whole seconds. This is `EXAT unix-time-seconds` in the syntax of `INCREX`.
-    case unixTimeSeconds(Date)
+    public static func unixTimeSeconds(_ value: Date) -> Self { Self(choice: .unixTimeSeconds(value)) }
     /// Sets an expiry at this time, in whole milliseconds. This is `PXAT unix-time-milliseconds` in the syntax of
     /// `INCREX`.
-    case unixTimeMilliseconds(Date)
+    public static func unixTimeMilliseconds(_ value: Date) -> Self { Self(choice: .unixTimeMilliseconds(value)) }
     /// Removes the existing expiry. This is `PERSIST` in the syntax of `INCREX`.
-    case persist
+    public static let persist = Self(choice: .persist)
 
     package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
-      switch self {
+      switch choice {
       case .seconds(let value): request.value(value, after: "EX")
       case .milliseconds(let value): request.value(value, after: "PX")
       case .unixTimeSeconds(let value): request.time(value, after: "EXAT", inMilliseconds: false)
@@ -127,7 +156,7 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// This is the command `GET`, available since Redis 1.0.0. Complexity: O(1).
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  public func get(_ key: some KeyspaceBytes) throws(TernError) -> Bytes? { try run(.get(key)) }
+  @_disfavoredOverload public func get(_ key: some KeyspaceBytes) throws(TernError) -> Bytes? { try run(.get(key)) }
 
   /// Returns a part of the string at a key.
   ///
@@ -141,7 +170,7 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// This is the command `LCS`, available since Redis 7.0.0. Complexity: O(N*M) in the bytes of the two strings.
   /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload public func lcs(
+  public func lcs(
     key1: some KeyspaceBytes, key2: some KeyspaceBytes, len: Bool = false, idx: Bool = false, minMatchLen: Int? = nil,
     withmatchlen: Bool = false
   ) throws(TernError) -> LongestCommonSubsequence {
@@ -152,9 +181,7 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// This is the command `MGET`, available since Redis 1.0.0. Complexity: O(N) in the number of keys.
   /// - Throws: a ``TernError``; see <doc:TypedCommands#Errors>.
-  @_disfavoredOverload public func mget(keys: [some KeyspaceBytes]) throws(TernError) -> [Bytes?] {
-    try run(.mget(keys: keys))
-  }
+  public func mget(keys: [some KeyspaceBytes]) throws(TernError) -> [Bytes?] { try run(.mget(keys: keys)) }
 
   /// Returns how many bytes the string at a key has.
   ///
@@ -263,101 +290,29 @@ extension KeyspaceWriting where Self: ~Copyable {
   }
 }
 
-extension Leader {
-  /// Appends bytes to the string at a key. This is the command `APPEND`.
-  @discardableResult public func append(_ key: some KeyspaceBytes, value: some KeyspaceBytes) async throws -> Int {
-    try await run(.append(key, value: value))
-  }
-  /// Takes one from the integer at a key. This is the command `DECR`.
-  @discardableResult public func decr(_ key: some KeyspaceBytes) async throws -> Int { try await run(.decr(key)) }
-  /// Takes from the integer at a key. This is the command `DECRBY`.
-  @discardableResult public func decrby(_ key: some KeyspaceBytes, decrement: Int) async throws -> Int {
-    try await run(.decrby(key, decrement: decrement))
-  }
-  /// Removes a key, if its string or the digest of it is as required. This is the command `DELEX`.
-  @discardableResult public func delex(_ key: some KeyspaceBytes, condition: DELEX.Condition? = nil) async throws -> Int
-  { try await run(.delex(key, condition: condition)) }
-  /// Removes a key if it holds the string that is given. This is the command `DELIFEQ`.
-  @discardableResult public func delifeq(_ key: some KeyspaceBytes, value: some KeyspaceBytes) async throws -> Int {
-    try await run(.delifeq(key, value: value))
-  }
-  /// Returns a hash of the string at a key, for `IFDEQ` and `IFDNE`. This is the command `DIGEST`.
-  public func digest(_ key: some KeyspaceBytes) async throws -> Bytes? { try await run(.digest(key)) }
-  /// Returns the string at a key. This is the command `GET`.
-  public func get(_ key: some KeyspaceBytes) async throws -> Bytes? { try await run(.get(key)) }
-  /// Returns the string at a key and removes the key. This is the command `GETDEL`.
-  @discardableResult public func getdel(_ key: some KeyspaceBytes) async throws -> Bytes? {
-    try await run(.getdel(key))
-  }
-  /// Returns the string at a key, and changes or removes its expiry. This is the command `GETEX`.
-  @discardableResult public func getex(_ key: some KeyspaceBytes, expiration: GETEX.Expiration? = nil) async throws
-    -> Bytes?
-  { try await run(.getex(key, expiration: expiration)) }
-  /// Returns a part of the string at a key. This is the command `GETRANGE`.
-  public func getrange(_ key: some KeyspaceBytes, start: Int, end: Int) async throws -> Bytes {
-    try await run(.getrange(key, start: start, end: end))
-  }
-  /// Adds one to the integer at a key. This is the command `INCR`.
-  @discardableResult public func incr(_ key: some KeyspaceBytes) async throws -> Int { try await run(.incr(key)) }
-  /// Adds to the integer at a key. This is the command `INCRBY`.
-  @discardableResult public func incrby(_ key: some KeyspaceBytes, increment: Int) async throws -> Int {
-    try await run(.incrby(key, increment: increment))
-  }
-  /// Adds to the floating-point number at a key. This is the command `INCRBYFLOAT`.
-  @discardableResult public func incrbyfloat(_ key: some KeyspaceBytes, increment: Double) async throws -> Bytes {
-    try await run(.incrbyfloat(key, increment: increment))
-  }
-  /// Adds to the number at a key, within bounds, and changes or removes the key's expiry. This is the command `INCREX`.
-  @discardableResult public func increx(
-    _ key: some KeyspaceBytes, condition: INCREX.Condition? = nil, increment: INCREX.Increment? = nil,
-    lowerbound: Bytes? = nil, upperbound: Bytes? = nil, saturate: Bool = false, expiration: INCREX.Expiration? = nil,
-    enx: Bool = false
-  ) async throws -> BoundedIncrement {
-    try await run(
-      .increx(
-        key, condition: condition, increment: increment, lowerbound: lowerbound, upperbound: upperbound,
-        saturate: saturate, expiration: expiration, enx: enx))
-  }
-  /// Finds the longest subsequence that two strings share. This is the command `LCS`.
-  @_disfavoredOverload public func lcs(
-    key1: some KeyspaceBytes, key2: some KeyspaceBytes, len: Bool = false, idx: Bool = false, minMatchLen: Int? = nil,
-    withmatchlen: Bool = false
-  ) async throws -> LongestCommonSubsequence {
-    try await run(
-      .lcs(key1: key1, key2: key2, len: len, idx: idx, minMatchLen: minMatchLen, withmatchlen: withmatchlen))
-  }
-  /// Returns the strings at several keys. This is the command `MGET`.
-  @_disfavoredOverload public func mget(keys: [some KeyspaceBytes]) async throws -> [Bytes?] {
-    try await run(.mget(keys: keys))
-  }
-  /// Returns how many bytes the string at a key has. This is the command `STRLEN`.
-  public func strlen(_ key: some KeyspaceBytes) async throws -> Int { try await run(.strlen(key)) }
-  /// Returns a part of the string at a key. This is the command `SUBSTR`.
-  public func substr(_ key: some KeyspaceBytes, start: Int, end: Int) async throws -> Bytes {
-    try await run(.substr(key, start: start, end: end))
-  }
-}
-
 extension KeyspaceCommand {
   /// Appends bytes to the string at a key. This is the command `APPEND`.
-  @_disfavoredOverload public static func append(_ key: some KeyspaceBytes, value: some KeyspaceBytes) -> Self
-  where Value == Int { Self(.init("APPEND").value(key).value(value)) { try $0.asInteger() } }
+  public static func append(_ key: some KeyspaceBytes, value: some KeyspaceBytes) -> Self where Value == Int {
+    Self(.init("APPEND").value(key).value(value)) { try $0.asInteger() }
+  }
   /// Takes one from the integer at a key. This is the command `DECR`.
-  @_disfavoredOverload public static func decr(_ key: some KeyspaceBytes) -> Self where Value == Int {
+  public static func decr(_ key: some KeyspaceBytes) -> Self where Value == Int {
     Self(.init("DECR").value(key)) { try $0.asInteger() }
   }
   /// Takes from the integer at a key. This is the command `DECRBY`.
-  @_disfavoredOverload public static func decrby(_ key: some KeyspaceBytes, decrement: Int) -> Self where Value == Int {
+  public static func decrby(_ key: some KeyspaceBytes, decrement: Int) -> Self where Value == Int {
     Self(.init("DECRBY").value(key).value(decrement)) { try $0.asInteger() }
   }
   /// Removes a key, if its string or the digest of it is as required. This is the command `DELEX`.
-  @_disfavoredOverload public static func delex(_ key: some KeyspaceBytes, condition: DELEX.Condition? = nil) -> Self
-  where Value == Int { Self(.init("DELEX").value(key).part(condition)) { try $0.asInteger() } }
+  public static func delex(_ key: some KeyspaceBytes, condition: DELEX.Condition? = nil) -> Self where Value == Int {
+    Self(.init("DELEX").value(key).part(condition)) { try $0.asInteger() }
+  }
   /// Removes a key if it holds the string that is given. This is the command `DELIFEQ`.
-  @_disfavoredOverload public static func delifeq(_ key: some KeyspaceBytes, value: some KeyspaceBytes) -> Self
-  where Value == Int { Self(.init("DELIFEQ").value(key).value(value)) { try $0.asInteger() } }
+  public static func delifeq(_ key: some KeyspaceBytes, value: some KeyspaceBytes) -> Self where Value == Int {
+    Self(.init("DELIFEQ").value(key).value(value)) { try $0.asInteger() }
+  }
   /// Returns a hash of the string at a key, for `IFDEQ` and `IFDNE`. This is the command `DIGEST`.
-  @_disfavoredOverload public static func digest(_ key: some KeyspaceBytes) -> Self where Value == Bytes? {
+  public static func digest(_ key: some KeyspaceBytes) -> Self where Value == Bytes? {
     Self(.init("DIGEST").value(key)) { try $0.asOptionalBytes() }
   }
   /// Returns the string at a key. This is the command `GET`.
@@ -365,28 +320,30 @@ extension KeyspaceCommand {
     Self(.init("GET").value(key)) { try $0.asOptionalBytes() }
   }
   /// Returns the string at a key and removes the key. This is the command `GETDEL`.
-  @_disfavoredOverload public static func getdel(_ key: some KeyspaceBytes) -> Self where Value == Bytes? {
+  public static func getdel(_ key: some KeyspaceBytes) -> Self where Value == Bytes? {
     Self(.init("GETDEL").value(key)) { try $0.asOptionalBytes() }
   }
   /// Returns the string at a key, and changes or removes its expiry. This is the command `GETEX`.
-  @_disfavoredOverload public static func getex(_ key: some KeyspaceBytes, expiration: GETEX.Expiration? = nil) -> Self
+  public static func getex(_ key: some KeyspaceBytes, expiration: GETEX.Expiration? = nil) -> Self
   where Value == Bytes? { Self(.init("GETEX").value(key).part(expiration)) { try $0.asOptionalBytes() } }
   /// Returns a part of the string at a key. This is the command `GETRANGE`.
-  @_disfavoredOverload public static func getrange(_ key: some KeyspaceBytes, start: Int, end: Int) -> Self
-  where Value == Bytes { Self(.init("GETRANGE").value(key).value(start).value(end)) { try $0.asBytes() } }
+  public static func getrange(_ key: some KeyspaceBytes, start: Int, end: Int) -> Self where Value == Bytes {
+    Self(.init("GETRANGE").value(key).value(start).value(end)) { try $0.asBytes() }
+  }
   /// Adds one to the integer at a key. This is the command `INCR`.
-  @_disfavoredOverload public static func incr(_ key: some KeyspaceBytes) -> Self where Value == Int {
+  public static func incr(_ key: some KeyspaceBytes) -> Self where Value == Int {
     Self(.init("INCR").value(key)) { try $0.asInteger() }
   }
   /// Adds to the integer at a key. This is the command `INCRBY`.
-  @_disfavoredOverload public static func incrby(_ key: some KeyspaceBytes, increment: Int) -> Self where Value == Int {
+  public static func incrby(_ key: some KeyspaceBytes, increment: Int) -> Self where Value == Int {
     Self(.init("INCRBY").value(key).value(increment)) { try $0.asInteger() }
   }
   /// Adds to the floating-point number at a key. This is the command `INCRBYFLOAT`.
-  @_disfavoredOverload public static func incrbyfloat(_ key: some KeyspaceBytes, increment: Double) -> Self
-  where Value == Bytes { Self(.init("INCRBYFLOAT").value(key).value(increment)) { try $0.asBytes() } }
+  public static func incrbyfloat(_ key: some KeyspaceBytes, increment: Double) -> Self where Value == Bytes {
+    Self(.init("INCRBYFLOAT").value(key).value(increment)) { try $0.asBytes() }
+  }
   /// Adds to the number at a key, within bounds, and changes or removes the key's expiry. This is the command `INCREX`.
-  @_disfavoredOverload public static func increx(
+  public static func increx(
     _ key: some KeyspaceBytes, condition: INCREX.Condition? = nil, increment: INCREX.Increment? = nil,
     lowerbound: Bytes? = nil, upperbound: Bytes? = nil, saturate: Bool = false, expiration: INCREX.Expiration? = nil,
     enx: Bool = false
@@ -398,7 +355,7 @@ extension KeyspaceCommand {
     ) { try $0.asBoundedIncrement() }
   }
   /// Finds the longest subsequence that two strings share. This is the command `LCS`.
-  @_disfavoredOverload public static func lcs(
+  public static func lcs(
     key1: some KeyspaceBytes, key2: some KeyspaceBytes, len: Bool = false, idx: Bool = false, minMatchLen: Int? = nil,
     withmatchlen: Bool = false
   ) -> Self where Value == LongestCommonSubsequence {
@@ -409,14 +366,15 @@ extension KeyspaceCommand {
     ) { try $0.asLongestCommonSubsequence() }
   }
   /// Returns the strings at several keys. This is the command `MGET`.
-  @_disfavoredOverload public static func mget(keys: [some KeyspaceBytes]) -> Self where Value == [Bytes?] {
+  public static func mget(keys: [some KeyspaceBytes]) -> Self where Value == [Bytes?] {
     Self(.init("MGET").values(keys)) { try $0.asOptionalBytesArray() }
   }
   /// Returns how many bytes the string at a key has. This is the command `STRLEN`.
-  @_disfavoredOverload public static func strlen(_ key: some KeyspaceBytes) -> Self where Value == Int {
+  public static func strlen(_ key: some KeyspaceBytes) -> Self where Value == Int {
     Self(.init("STRLEN").value(key)) { try $0.asInteger() }
   }
   /// Returns a part of the string at a key. This is the command `SUBSTR`.
-  @_disfavoredOverload public static func substr(_ key: some KeyspaceBytes, start: Int, end: Int) -> Self
-  where Value == Bytes { Self(.init("SUBSTR").value(key).value(start).value(end)) { try $0.asBytes() } }
+  public static func substr(_ key: some KeyspaceBytes, start: Int, end: Int) -> Self where Value == Bytes {
+    Self(.init("SUBSTR").value(key).value(start).value(end)) { try $0.asBytes() }
+  }
 }

@@ -73,10 +73,7 @@ final class ClosureWrite {
     do {
       request = try host.withNode(of: driver, at: site) { pump in
         let (leader, sender): (LeaderView, Int) = pump.observeLeader()
-        // A closure that must not run twice cannot be rehearsed, so it fails unless this node leads.
-        guard leader.isHere || call.options.runsOnce else {
-          return try rehearse(body, call: call, pump: pump, for: leader)
-        }
+        guard leader.isHere else { return try rehearse(body, call: call, pump: pump, for: leader) }
         let name = Reservations.Name(sender: sender, claim: call.claimName)
         return try runOnLeader(body, call: call, pump: pump, as: name)
       }
@@ -92,8 +89,8 @@ final class ClosureWrite {
   private func hintedKey(for call: CommitCall, driver: any CommitDriver) -> Bytes? {
     let chainsOnFollower: Bool = mayChain && !call.leader.isHere && call.leader.dialect == .batches
     guard chainsOnFollower else { return nil }
-    let awaitsFirstRehearsal: Bool = call.reads == nil && !call.options.runsOnce
-    guard awaitsFirstRehearsal else { return nil }
+    // Only the first rehearsal follows a hint.
+    guard call.reads == nil else { return nil }
     return driver.state.contentionHints.withLock { $0.contendedKey(at: site, now: call.times.resumed) }
   }
 
@@ -108,7 +105,7 @@ final class ClosureWrite {
         checked?.ids = tracker?.ids
         tracker = checked ?? tracker
         let db = try Writer(engine, call.options.database, coder: pump.driver.coder, tracker: tracker)
-        try engine.runDiscardably { try body(db) }
+        try ClosureRun(engine).perform { try body(db) }
       }
       if let error: CommandError = engine.hostTransactionFailure { throw error }
       if let error: CommandError = engine.memory.writeLimit.refusal(of: engine.effects.pendingBytes.count - start) {
@@ -147,8 +144,7 @@ final class ClosureWrite {
       var tracker: KeyTracker?
       engine.beginHostTransaction(isUndoable: true)
       run(body, call: call, pump: pump, tracker: &tracker)
-      let yieldsToReservations: Bool = failure == nil && !call.options.runsOnce
-      if yieldsToReservations, let entry: CommitEntry = Self.reservationEntry(for: name, referee: referee, in: engine) {
+      if failure == nil, let entry: CommitEntry = Self.reservationEntry(for: name, referee: referee, in: engine) {
         engine.rollBackHostTransaction()
         return .send(entry)
       }
@@ -160,18 +156,13 @@ final class ClosureWrite {
       }
       referee.reservations.release(name)
       referee.reservations.endBatch()
-      if failure != nil, call.options.runsOnce { return nil }
       if let notReadyReason { return .pause(notReadyReason) }
       if !hasEffects, ShortcutPlants.has(.leaderReturnsUncommitted) { return nil }
       departure = pump.driver.withQueue { $0.adopt(call, hasEffects: hasEffects, holds: pump.holds) }
       try referee.keep([.applied([])], as: departure?.batch.receipt, in: db)
       return .commit
     }
-    if let departure {
-      pump.awaitCommit(
-        of: departure, verdicts: [.applied([])],
-        diskMillisecondsMax: call.options.runsOnce ? WriteWait.millisecondsMax : .max)
-    }
+    if let departure { pump.awaitCommit(of: departure, verdicts: [.applied([])]) }
     return request
   }
 
@@ -264,21 +255,18 @@ final class ClosureWrite {
 }
 
 extension CommitHost {
-  /// Commits the closure as one transaction. Returns its result, and the leader's position in the log after the write
-  /// if the leader has reported it.
+  /// Commits the closure as one transaction. Returns its result.
   nonisolated(nonsending) func commitClosure<Value>(
     _ options: CommitOptions, at site: CallSite, body: (borrowing Writer) throws -> Value
-  ) async throws -> (value: Value, position: HistoryPosition?) {
+  ) async throws -> Value {
     let write = ClosureWrite(self, at: site, mayChain: true)
     let meter: CallMeter? = meter(.transaction, at: site)
     defer { withExtendedLifetime(self) { meter?.end() } }
     var value: Value?
-    var position: HistoryPosition?
     try await commit(options) { call, driver in
-      position = call.position
-      return try write.attempt(call, driver: driver) { value = try meter.run(writing: $0, body) }
+      try write.attempt(call, driver: driver) { value = try meter.run(writing: $0, body) }
     }
-    return (try Node.result(value), position)
+    return try Node.result(value)
   }
 }
 

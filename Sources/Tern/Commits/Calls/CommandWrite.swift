@@ -65,7 +65,7 @@ package struct CommandWrite {
     guard !error.isOutcomeUnknown else { return false }
     if error.serverCode == NotLeading.indexing { return true }
     if error.mayPass, options.outwaitsRefusals { return true }
-    return call.leader.awaitsSuccessor(after: error, options: options)
+    return call.leader.awaitsSuccessor(after: error)
   }
 
   private var entry: CommitEntry {

@@ -18,19 +18,16 @@ internal import TernNode
 //    values (`PendingWrites`). `CommitQueue+Reservations.swift` releases the reservations of calls that are late or
 //    have ended.
 //
-// Before step 1, a program's call passes through `TernKeyspace`, which adds the call site and the options, and then
-// through a `Leader` or a `RecordCollection`. `Backend` chooses between the commit queue and a Redis Cluster.
-// Collections use a `RecordStore` for the chosen destination, and the services use a `ServiceStore`.
+// Before step 1, a program's call passes through `TernKeyspace`, which adds the call site and the options. Its `route`
+// chooses between the commit queue and a Redis Cluster. Records use a `RecordStore` for the chosen destination, and the
+// services use a `ServiceStore`.
 //
 // Three folders of `Tern/Commits` support these steps. `IDs` has the code that chooses new ids and checks them.
 // `Evidence` removes old receipts, and decides what a missing receipt proves. `Plain` writes single keys on a leader
 // that lacks or denies transactions.
 
-/// The operations that an awaited write needs from the instance on which it starts. The leader handles of real nodes
-/// and of simulated instances conform.
+/// The operations that an awaited write needs from the instance on which it starts.
 package protocol CommitHost: Sendable {
-  /// The database, time limit and durability of writes through this handle.
-  var commitOptions: CommitOptions { get }
   /// The driver of this instance's commit queue.
   ///
   /// - Throws: `notRunning` if the node is not running, or `reentrant` if the calling thread is already inside the node
@@ -138,7 +135,7 @@ extension CommitCall {
     if case .failed(let error) = outcome { throw error }
     if outcome.isFinal {
       if options.wantsToken, let position { WriteTokens.current?.note(ConsistencyToken(position)) }
-    } else if options.cancellation != .isIgnored, Task.isCancelled {
+    } else if Task.isCancelled {
       if case .unknownOutcome(let reason) = blocker { throw TernError.uncertain(reason) }
       throw CancellationError()
     }

@@ -179,19 +179,19 @@ struct KeyWrite {
   }
 }
 
-extension NodeLeading {
+extension CommitHost {
   /// Commits the change of one key that `prepare` computes. Returns false if the key had to be new and already exists.
   ///
   /// - Parameter plain: the fallback for a leader that does not support or permit transactions, or nil if the call
   ///   cannot do without them
   @discardableResult
   nonisolated(nonsending) func commitChange(
-    of basis: KeyWrite.Basis, plain: @autoclosure () -> PlainLeader?, meter: CallMeter? = nil,
+    of basis: KeyWrite.Basis, options: CommitOptions, plain: @autoclosure () -> PlainLeader?, meter: CallMeter? = nil,
     prepare: KeyWrite.Prepare
   ) async throws -> Bool {
     var write = KeyWrite(self, basis: basis)
     do {
-      try await commit(commitOptions) { call, driver in
+      try await commit(options) { call, driver in
         try write.attempt(call, driver: driver) { old, id in try meter.run { try prepare(old, id) } }
       }
       return write.isWritten

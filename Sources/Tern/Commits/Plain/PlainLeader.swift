@@ -6,12 +6,18 @@ internal import TernEngine
 struct PlainLeader {
   private static let attemptsMax: Int = 64
 
-  let leader: any NodeLeading
+  private let store: TernKeyspace
+  private let instance: any Instance
   /// If the key is a record: the name of its collection, and a function that checks the collection's unique indexes on
   /// this instance's data.
   var collection: (name: String, checkUnique: @Sendable (_ key: Bytes, _ value: Bytes) async throws -> Void)?
 
-  /// Commits the change that `prepare` computes, like `NodeLeading.commitChange`. Returns false if the key had to be
+  init(_ store: TernKeyspace, instance: any Instance) {
+    self.store = store.ignoringSwitch.with(consistency: .leader)
+    self.instance = instance
+  }
+
+  /// Commits the change that `prepare` computes, like `CommitHost.commitChange`. Returns false if the key had to be
   /// new and already exists.
   ///
   /// - Parameter first: a change that the caller has already computed, to be tried before `prepare` is called
@@ -23,11 +29,11 @@ struct PlainLeader {
     case .newID(let counter):
       if let first, try await write(first) { return true }
       var step: Int = 1
-      while try await !write(prepare(nil, leader.increment(counter, by: step))) { step = KeyWrite.step(after: step) }
+      while try await !write(prepare(nil, store.increment(counter, by: step))) { step = KeyWrite.step(after: step) }
       return true
     case .value(let key):
       for _ in 0..<Self.attemptsMax {
-        let old: Bytes? = try await leader.run(.get(key))
+        let old: Bytes? = try await store.run(.bytes(at: key))
         var change: KeyChange = try prepare(old, 0)
         change.condition = .equal(old)
         if try await write(change) { return true }
@@ -49,7 +55,7 @@ struct PlainLeader {
     }
     switch change.action {
     case .nothing: return true
-    case .delete: return try await leader.run(.command("DELIFEQ", change.key, old)).integer == 1
+    case .delete: return try await store.run(.command("DELIFEQ", change.key, old)).integer == 1
     case .set(let value):
       return try await send(
         PutRecord(
@@ -61,14 +67,14 @@ struct PlainLeader {
   /// Writes the value, and has the leader check a record's unique indexes. If the leader lacks the command or the
   /// indexes, this instance checks its own data and then sends the write without that check.
   private nonisolated(nonsending) func send(_ put: PutRecord) async throws -> Bool {
-    guard let collection else { return try await leader.run(put.plain) }
-    do { return try await leader.runWithPosition(try .command(put)).value } catch let error as TernError {
+    guard let collection else { return try await store.run(put.plain) }
+    do { return try await store.runAndCatchUp(try .command(put), on: instance) } catch let error as TernError {
       let lacksCommand: Bool = TernError.unknownCommand(PutRecord.name, answer: error).code == .unknownCommand
       guard lacksCommand || error.code == .noIndex else { throw error }
       if !put.uniqueIndexes.isEmpty { try await collection.checkUnique(put.key, put.value) }
       var checked: PutRecord = put
       checked.uniqueIndexes = ""
-      return try await leader.runWithPosition(lacksCommand ? put.plain : try .command(checked)).value
+      return try await store.runAndCatchUp(lacksCommand ? put.plain : try .command(checked), on: instance)
     }
   }
 }

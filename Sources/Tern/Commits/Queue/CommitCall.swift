@@ -9,7 +9,6 @@ package struct CommitOptions: Sendable {
     /// Cancellation only ends a call whose entry has not been sent. After that, the call waits for its reply, because
     /// the reply may hold the only copy of an element that the command has removed.
     case endsUnsentCall
-    case isIgnored
   }
 
   package var database: Int
@@ -20,8 +19,6 @@ package struct CommitOptions: Sendable {
   /// Whether the call keeps retrying, instead of failing, while the leader refuses writes because its disk is failing
   /// or it has too few replicas.
   var outwaitsRefusals: Bool = true
-  /// Whether the call must run on this node and at most once. Such a call is never forwarded or retried.
-  var runsOnce: Bool = false
 
   package init(database: Int, limit: Duration, durability: Node.Durability?) {
     self.database = database

@@ -200,7 +200,7 @@ package struct CommitPump {
   /// Passes the verdicts to the queue as soon as everything that the batch has read and written is as durable as its
   /// calls require.
   func awaitCommit(
-    of departure: Flight.Departure, verdicts: [Verdict], keepsLeases: Bool = false, diskMillisecondsMax: Int64 = .max
+    of departure: Flight.Departure, verdicts: [Verdict], keepsLeases: Bool = false
   ) {
     let driver: any CommitDriver = self.driver
     let flight: Flight = departure.flight
@@ -223,7 +223,7 @@ package struct CommitPump {
     }
     // When the transaction ended, the node may have handled a pending fence and thereby lost its leadership.
     guard core.leaderAddress == .here else { return finish(.lost("this node no longer leads")) }
-    let diskDeadline: Int64 = core.steadyTime + min(departure.times.deadline - driver.now, diskMillisecondsMax)
+    let diskDeadline: Int64 = core.steadyTime + (departure.times.deadline - driver.now)
     let afterCommit: (WriteOutcome) -> Void = { [unowned core] outcome in
       if case .uncertain(let line) = outcome { return finish(.lost(line)) }
       guard awaitsDisk else { return finish(answer) }

@@ -159,8 +159,8 @@ extension CommitQueue {
     call.entry = nil
     call.outcome = .none
     flight.calls = [call]
-    flight.hasEffects = hasEffects || call.options.runsOnce
-    let needsReceipt: Bool = hasEffects && leader.hasQuorum && !call.options.runsOnce
+    flight.hasEffects = hasEffects
+    let needsReceipt: Bool = hasEffects && leader.hasQuorum
     if needsReceipt {
       flight.receipt = receipts.take(database: flight.kind.database, holds: holds)
     }
@@ -320,7 +320,7 @@ extension CommitQueue {
     let lacksQuorum: Bool =
       error.serverCode == "NOREPLICAS" && leader.hasQuorum && !leader.isHere && !error.isOutcomeUnknown
     let isTemporary: Bool =
-      lacksQuorum || error.passes(for: call.options) || leader.awaitsSuccessor(after: error, options: call.options)
+      lacksQuorum || error.passes(for: call.options) || leader.awaitsSuccessor(after: error)
     if isTemporary {
       retry(call, after: error.message)
     } else {
@@ -375,7 +375,7 @@ extension CommitQueue {
 extension TernError {
   /// Returns whether this error from a node is a temporary refusal, after which a call with these options should retry.
   func passes(for options: CommitOptions) -> Bool {
-    guard !options.runsOnce, !isOutcomeUnknown else { return false }
+    guard !isOutcomeUnknown else { return false }
     if code == .loading || NotLeading.isSaid(by: message) { return true }
     return mayPass && options.outwaitsRefusals
   }

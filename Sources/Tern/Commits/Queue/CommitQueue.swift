@@ -146,7 +146,7 @@ package struct CommitQueue {
   }
 
   package mutating func cancel(_ call: CommitCall) {
-    guard !call.isCancelled, call.options.cancellation != .isIgnored else { return }
+    guard !call.isCancelled else { return }
     call.isCancelled = true
     switch call.stage {
     case .woken, .running, .ended: break

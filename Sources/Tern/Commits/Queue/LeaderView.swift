@@ -66,8 +66,8 @@ struct LeaderView {
   /// Returns whether a call should keep retrying until its deadline in the hope of a new leader. That is the case if
   /// the leader applied nothing because its disk is failing, and the cluster has a quorum, so another member can take
   /// over.
-  func awaitsSuccessor(after error: TernError, options: CommitOptions) -> Bool {
-    hasQuorum && error.serverCode == "MISCONF" && !error.isOutcomeUnknown && !options.runsOnce
+  func awaitsSuccessor(after error: TernError) -> Bool {
+    hasQuorum && error.serverCode == "MISCONF" && !error.isOutcomeUnknown
   }
 
   /// Returns whether the leader supports this kind of entry.

@@ -20,13 +20,8 @@ extension Node {
         case always
         /// The log is synced to disk once a second, on a separate thread.
         case everySecond = "everysec"
-        /// The operating system decides when the log is synced. This is the former name of ``never``. It remains an
-        /// enum case, so that a `switch` over all cases still compiles.
-        @available(*, deprecated, renamed: "never")
-        case whenTheSystemLikes = "no"
-
         /// Tern does not sync the log itself; the operating system decides when it reaches the disk.
-        public static var never: Sync { Sync(rawValue: "no") ?? .everySecond }
+        case never = "no"
       }
     }
 
@@ -188,9 +183,9 @@ extension Node {
     public var file: String?
     /// The coder that encodes and decodes the program's own types, for a typed ``Key``. The default is JSON.
     public var coder: any ValueCoder = .json
-    /// The default time limit for calls of ``Node/leader``, including the wait for a failover.
+    /// The default time limit for calls of ``Node/keyspace``, including the wait for a failover.
     public var leaderTimeout: Duration = .seconds(15)
-    /// The number of bytes of the log that are kept in memory for ``Node/changes(matching:from:values:)``, once that
+    /// The number of bytes of the log that are kept in memory for the change feed, once that
     /// method has been called. The default is 64 MiB. While less than a quarter of the memory is free, the node keeps
     /// at most 1/32 of it.
     ///

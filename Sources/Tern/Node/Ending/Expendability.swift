@@ -15,15 +15,3 @@ package enum Expendability: Hashable, Sendable {
     self = core.status.isExpendable ? .expendable : core.status.isIndispensable ? .indispensable : .needed
   }
 }
-
-/// A `Node`, or an instance of a simulated cluster.
-package protocol ClusterInstance: Sendable {
-  /// Takes the node's lock, and is `needed` unless the node runs. Nothing announces a change.
-  var expendability: Expendability { get }
-}
-
-extension Node: ClusterInstance {
-  package var expendability: Expendability {
-    (try? enterCoreTyped(refuses: false) { Expendability(of: $0) }) ?? .needed
-  }
-}

@@ -22,14 +22,13 @@ extension ObstacleNotes {
   @inline(never)
   func noteOwnData(_ call: StaticString, at site: CallSite) {
     guard site.isInProgram else { return }
-    add(at: NoteKey(site.file, site.line), "\(site): node.\(call) \(Self.ownData): use node.keyspace")
+    add(at: NoteKey(site.file, site.line), "\(site): a synchronous \(call) \(Self.ownData): use node.keyspace")
   }
 
-  /// For the methods of `Node` that do not know their call site.
+  /// For the methods of `StandaloneKeyspace`, which do not know their call site.
   @inline(never)
   func noteOwnData(method: StaticString) {
-    let name: String = "\(method)".replacing("fileID:line:", with: "")
-    add(at: NoteKey(method), "node.\(name) \(Self.ownData): use node.keyspace")
+    add(at: NoteKey(method), "a synchronous \(method) \(Self.ownData): use node.keyspace")
   }
 
   @inline(never)
@@ -37,11 +36,7 @@ extension ObstacleNotes {
     guard !request.isAboutNode else { return }
     add(
       at: NoteKey([request]),
-      "\(KeyspaceRequest.site(of: [request])): a command of the node \(Self.ownData): use node.keyspace")
-  }
-
-  func noteOwnData(command name: String) {
-    add(at: .named("node.run " + name), "\(name): node.run \(Self.ownData): use node.keyspace.run")
+      "\(KeyspaceRequest.site(of: [request])): a synchronous command \(Self.ownData): use node.keyspace")
   }
 
   /// For a feature that the target lacks altogether.
@@ -51,7 +46,7 @@ extension ObstacleNotes {
   }
 
   func noteChangeFeed() {
-    if isOn { noteMissing("change feeds", advice: "replace node.changes with a live query, or with messages") }
+    if isOn { noteMissing("change feeds", advice: "replace them with a live query, or with messages") }
   }
 
   // MARK: collections
@@ -65,15 +60,6 @@ extension ObstacleNotes {
     if schema.search != nil {
       add(at: .named("search " + type), "\(type): records cannot be searched by words or vectors after a switch")
     }
-  }
-
-  @inline(never)
-  func noteLocalRead(of collection: String, at site: CallSite) {
-    var text: String {
-      "a read of '\(collection)' without a ReadConsistency cannot wait for the target: use keyspace.records"
-    }
-    guard site.isInProgram else { return add(at: .named("read " + collection), text) }
-    add(at: NoteKey(site.file, site.line), "\(site): \(text)")
   }
 
   func note(_ call: StaticString, of collection: String, advice: StaticString) {
@@ -106,7 +92,7 @@ extension ObstacleNotes {
     }
   }
 
-  /// Commands are about to be sent through `Leader`.
+  /// Commands are about to be sent by a keyspace.
   @inline(never)
   func note(_ commands: [KeyspaceRequest], isTransaction: Bool, database: Int, in table: CommandTable) {
     var site: String { KeyspaceRequest.site(of: commands) }
@@ -184,16 +170,5 @@ extension KeyspaceRequest {
   /// It is RECORDS, or a custom command by its name.
   fileprivate func needsTern(in table: CommandTable) -> Bool {
     name == "RECORDS" || withViews { (try? table.hostCommand($0))?.pointee.custom != nil }
-  }
-}
-
-extension Leader {
-  /// nil unless a mirror runs, and this leader's calls would follow its switch.
-  @inline(__always)
-  var obstacles: ObstacleNotes? { node.closures.obstacles.isOn && followsSwitch ? node.closures.obstacles : nil }
-
-  @inline(__always)
-  func noteObstacles(of commands: @autoclosure () -> [KeyspaceRequest], isTransaction: Bool = false) {
-    obstacles?.note(commands(), isTransaction: isTransaction, database: database, in: node.host.commandTable)
   }
 }

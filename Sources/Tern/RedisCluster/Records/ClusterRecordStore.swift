@@ -75,7 +75,7 @@ struct ClusterRecordStore<Value: Record>: RecordStore, Sendable {
     _ consistency: ReadConsistency
   ) async throws -> (page: Page, related: [Related]) {
     let page: Page = try await aggregate(wanted, consistency)
-    return (page, try await Array(page).concurrentMap { try await relation.fetch($0, cluster) })
+    return (page, try await Array(page).concurrentMap { try await relation.fetch($0, cluster.keyspace) })
   }
 
   nonisolated(nonsending) func nextUpdate(of observer: QueryObserver<Value>) async throws -> LiveQuery<Value>.Update? {
@@ -93,7 +93,7 @@ struct ClusterRecordStore<Value: Record>: RecordStore, Sendable {
         return true
       }
     }
-    try RecordCollection<Value>.check(lifetime)
+    try TernRecords<Value>.check(lifetime)
     let final: Int = schema.versions.isReversible ? try await finalVersion() : schema.version
     let json: [UInt8] = try schema.encode(record, at: key, final: final).array
     let placed: PlacedRecord = json.withUnsafeBytes { records.placement.place(key.name.array, $0) }
@@ -106,7 +106,7 @@ struct ClusterRecordStore<Value: Record>: RecordStore, Sendable {
   nonisolated(nonsending) func insert(_ lifetime: Duration?, _ make: (Int) throws -> Value) async throws -> Value {
     var step: Int = 1
     while true {
-      let record: Value = try make(try await cluster.increment(schema.counterKey, by: step))
+      let record: Value = try make(try await cluster.keyspace.increment(schema.counterKey, by: step))
       if try await put(record, isNew: true, lifetime) { return record }
       step = KeyWrite.step(after: step)
     }
@@ -119,7 +119,7 @@ struct ClusterRecordStore<Value: Record>: RecordStore, Sendable {
   nonisolated(nonsending) func delete(_ id: Value.ID) async throws -> Bool {
     let placement: RecordPlacement = records.placement
     let name: [UInt8] = try await locate(schema.key(id)).name.array
-    guard placement.isIndexed(name) else { return try await cluster.delete(Bytes(name)) }
+    guard placement.isIndexed(name) else { return try await cluster.keyspace.delete(Bytes(name)) }
     if try await delete(name, in: placement.home(of: name)) { return true }
     guard placement.isPartitioned, let found = try await records.find(name, until: cluster.deadline()) else {
       return false
@@ -175,7 +175,9 @@ struct ClusterRecordStore<Value: Record>: RecordStore, Sendable {
 
   // MARK: versions
 
-  nonisolated(nonsending) func finalVersion() async throws -> Int { try await schema.versions.final(on: cluster) }
+  nonisolated(nonsending) func finalVersion() async throws -> Int {
+    try await schema.versions.final(in: cluster.keyspace)
+  }
 
   nonisolated(nonsending) func obstacle(toVersion version: Int) async throws -> String? {
     "a Redis Cluster does not know your instances. Check them yourself, and pass force: true"

@@ -228,7 +228,7 @@ extension Reply {
 }
 
 extension RedisClusterKeyspace {
-  /// The first call for a collection checks its layout, and moves records that format 3 of release 0.1.0 has stored.
+  /// The first call for a collection checks its layout, and moves records that release 0.1.0 has stored.
   func records(_ schema: any PlacedSchema) async throws -> ClusterRecords {
     let placement: RecordPlacement = RecordPlacement(schema, isRedisCluster: isRedisCluster)
     let id: ObjectIdentifier = ObjectIdentifier(schema)
@@ -247,7 +247,7 @@ extension RedisClusterKeyspace {
     if let named: any NamedSchema = schema as? any NamedSchema { declare(named) }
     let isNew: Bool = try await RecordMigration(cluster: self, placement: placement).run()
     let counter: Bytes = placement.layout.counterKey
-    let last: Int? = schema.clusterLayout.partitionField == nil ? nil : try await get(counter, as: Int.self)
+    let last: Int? = schema.clusterLayout.partitionField == nil ? nil : try await keyspace.get(counter, as: Int.self)
     let facts: ClusterRecords.Facts = ClusterRecords.Facts(lastSharedID: last.map { (counter.array, $0) })
     collections.withLock { $0[id] = facts }
     let records = ClusterRecords(cluster: self, placement: placement, facts: facts)

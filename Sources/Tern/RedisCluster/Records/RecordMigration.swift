@@ -2,8 +2,8 @@ internal import TernEngine
 internal import TernIndex
 internal import TernSharding
 
-/// Moves records that have the keys of a node into their buckets, and indexes them. Format 3 of release 0.1.0 has
-/// stored them so, as has the mirror of a node that did not know the collection.
+/// Moves records that have the keys of a node into their buckets, and indexes them. Release 0.1.0 stored them
+/// that way, as does the mirror of a node that does not know the collection.
 ///
 /// The layout key says that this is done. Until then it names the process that is at work, and expires if that one
 /// dies.

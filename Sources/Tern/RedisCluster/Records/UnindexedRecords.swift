@@ -32,9 +32,9 @@ struct UnindexedRecords {
 
   func checkNone() async throws {
     guard placement.isSpread, !placement.isPartitioned, placement.layout.ids == .text else { return }
-    while let value: Bytes = try await cluster.get(marker, as: Bytes.self) {
+    while let value: Bytes = try await cluster.keyspace.get(marker, as: Bytes.self) {
       let last: [UInt8] = Array(value.drop { $0 != UInt8(ascii: " ") }.dropFirst())
-      if !last.isEmpty, try await cluster.exists(Bytes(last)) { throw error(last) }
+      if !last.isEmpty, try await cluster.keyspace.exists(Bytes(last)) { throw error(last) }
       try await cluster.forEachPage(of: placement) { keys in
         guard let other: [UInt8] = keys.first(where: { !placement.isIndexed($0) }) else { return }
         try await note(other)

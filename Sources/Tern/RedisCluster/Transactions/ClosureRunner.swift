@@ -70,7 +70,7 @@ final class ClosureRunner: Sendable {
     tracker.isRedisCluster = isRedisCluster
     let result = Result {
       try core.transact(writes: true, isUndoable: true, now: now) { engine in
-        try engine.runDiscardably { try body(try Writer(engine, 0, coder: coder, tracker: tracker)) }
+        try ClosureRun(engine).perform { try body(try Writer(engine, 0, coder: coder, tracker: tracker)) }
       }
     }
     var record = RunRecord(tracker: tracker, coverage: coverage)

@@ -179,7 +179,7 @@ struct ClusterTransaction {
       let records: ClusterRecords = try await cluster.records(schema)
       locations.collections[ObjectIdentifier(schema)] = records
       if let versions: RecordVersions = (schema as? any NamedSchema)?.versions, versions.isReversible,
-        case let final = try await versions.final(on: cluster), final > 1
+        case let final = try await versions.final(in: cluster.keyspace), final > 1
       {
         copies.assumed[Item(versions.key.array)] = SlotCommit.State(bytes: Array("s\(final)".utf8), expiry: -1)
         lacked = true

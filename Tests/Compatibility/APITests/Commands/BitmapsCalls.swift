@@ -1,16 +1,15 @@
-// Generated from the public API. Programs that were written for it must compile unchanged: never edit or remove a line
-// here.
+// These calls are only compiled. They pin the labels and result types of the typed commands.
 
 import Tern
 
-func runBitmaps(_ node: Node) throws {
-  let _: Int = try node.bitcount("a")
-  let _: [Int] = try node.bitfieldRo("a")
-  let _: Int = try node.bitpos("a", bit: 1)
-  let _: Int = try node.getbit("a", offset: 1)
-  try node.bitfield("a")
-  try node.bitop(operation: .and, destkey: "a", keys: ["a"])
-  try node.setbit("a", offset: 1, value: 1)
+func runBitmaps(_ db: StandaloneKeyspace) throws {
+  let _: Int = try db.bitcount("a")
+  let _: [Int] = try db.bitfieldRo("a")
+  let _: Int = try db.bitpos("a", bit: 1)
+  let _: Int = try db.getbit("a", offset: 1)
+  try db.bitfield("a")
+  try db.bitop(operation: .and, destkey: "a", keys: ["a"])
+  try db.setbit("a", offset: 1, value: 1)
 }
 
 func readBitmaps(_ db: borrowing Reader) throws {
@@ -30,14 +29,14 @@ func writeBitmaps(_ db: borrowing Writer) throws {
   let _: Int = try db.setbit("a", offset: 1, value: 1)
 }
 
-func leadBitmaps(_ leader: Leader) async throws {
-  let _: Int = try await leader.bitcount("a", range: .init(start: 1, endUnitBlock: .init(end: 1, unit: .byte)))
-  let _: [Int?] = try await leader.bitfield("a")
-  let _: [Int] = try await leader.bitfieldRo("a", getBlocks: [.init(encoding: "a", offset: 1)])
-  let _: Int = try await leader.bitop(operation: .and, destkey: "a", keys: ["a"])
-  let _: Int = try await leader.bitpos("a", bit: 1, range: .init(start: 1, endUnitBlock: .init(end: 1, unit: .byte)))
-  let _: Int = try await leader.getbit("a", offset: 1)
-  let _: Int = try await leader.setbit("a", offset: 1, value: 1)
+func awaitBitmaps(_ store: TernKeyspace) async throws {
+  let _: Int = try await store.bitcount("a", range: .init(start: 1, endUnitBlock: .init(end: 1, unit: .byte)))
+  let _: [Int?] = try await store.bitfield("a")
+  let _: [Int] = try await store.bitfieldRo("a", getBlocks: [.init(encoding: "a", offset: 1)])
+  let _: Int = try await store.bitop(operation: .and, destkey: "a", keys: ["a"])
+  let _: Int = try await store.bitpos("a", bit: 1, range: .init(start: 1, endUnitBlock: .init(end: 1, unit: .byte)))
+  let _: Int = try await store.getbit("a", offset: 1)
+  let _: Int = try await store.setbit("a", offset: 1, value: 1)
 }
 
 func declareBitmaps() {

@@ -1,19 +1,18 @@
-// Generated from the public API. Programs that were written for it must compile unchanged: never edit or remove a line
-// here.
+// These calls are only compiled. They pin the labels and result types of the typed commands.
 
 import Tern
 
-func runGeo(_ node: Node) throws {
-  let _: Double? = try node.geodist("a", member1: "a", member2: "a")
-  let _: [Bytes?] = try node.geohash("a", members: ["a"])
-  let _: [GeoCoordinates?] = try node.geopos("a", members: ["a"])
-  let _: [GeoMatch] = try node.georadiusRo("a", longitude: 1.5, latitude: 1.5, radius: 1.5, unit: .m)
-  let _: [GeoMatch] = try node.georadiusbymemberRo("a", member: "a", radius: 1.5, unit: .m)
-  let _: [GeoMatch] = try node.geosearch("a", from: .member("b"), by: .circle(.init(radius: 1.5, unit: .m)))
-  try node.geoadd("a", data: [.init(longitude: 1.5, latitude: 1.5, member: "a")])
-  try node.georadius("a", longitude: 1.5, latitude: 1.5, radius: 1.5, unit: .m)
-  try node.georadiusbymember("a", member: "a", radius: 1.5, unit: .m)
-  try node.geosearchstore(destination: "a", source: "a", from: .member("b"), by: .circle(.init(radius: 1.5, unit: .m)))
+func runGeo(_ db: StandaloneKeyspace) throws {
+  let _: Double? = try db.geodist("a", member1: "a", member2: "a")
+  let _: [Bytes?] = try db.geohash("a", members: ["a"])
+  let _: [GeoCoordinates?] = try db.geopos("a", members: ["a"])
+  let _: [GeoMatch] = try db.georadiusRo("a", longitude: 1.5, latitude: 1.5, radius: 1.5, unit: .m)
+  let _: [GeoMatch] = try db.georadiusbymemberRo("a", member: "a", radius: 1.5, unit: .m)
+  let _: [GeoMatch] = try db.geosearch("a", from: .member("b"), by: .circle(.init(radius: 1.5, unit: .m)))
+  try db.geoadd("a", data: [.init(longitude: 1.5, latitude: 1.5, member: "a")])
+  try db.georadius("a", longitude: 1.5, latitude: 1.5, radius: 1.5, unit: .m)
+  try db.georadiusbymember("a", member: "a", radius: 1.5, unit: .m)
+  try db.geosearchstore(destination: "a", source: "a", from: .member("b"), by: .circle(.init(radius: 1.5, unit: .m)))
 }
 
 func readGeo(_ db: borrowing Reader) throws {
@@ -62,26 +61,26 @@ func writeGeo(_ db: borrowing Writer) throws {
     countBlock: .init(count: 1, any: true), storedist: true)
 }
 
-func leadGeo(_ leader: Leader) async throws {
-  let _: Int = try await leader.geoadd(
+func awaitGeo(_ store: TernKeyspace) async throws {
+  let _: Int = try await store.geoadd(
     "a", condition: .nx, change: true, data: [.init(longitude: 1.5, latitude: 1.5, member: "a")])
-  let _: Double? = try await leader.geodist("a", member1: "a", member2: "a")
-  let _: [Bytes?] = try await leader.geohash("a", members: ["a"])
-  let _: [GeoCoordinates?] = try await leader.geopos("a", members: ["a"])
-  let _: FoundOrStored<GeoMatch> = try await leader.georadius(
+  let _: Double? = try await store.geodist("a", member1: "a", member2: "a")
+  let _: [Bytes?] = try await store.geohash("a", members: ["a"])
+  let _: [GeoCoordinates?] = try await store.geopos("a", members: ["a"])
+  let _: FoundOrStored<GeoMatch> = try await store.georadius(
     "a", longitude: 1.5, latitude: 1.5, radius: 1.5, unit: .m, withcoord: true, withdist: true, withhash: true,
     countBlock: .init(count: 1, any: true), order: .asc, store: .storekey("b"))
-  let _: [GeoMatch] = try await leader.georadiusRo("a", longitude: 1.5, latitude: 1.5, radius: 1.5, unit: .m)
-  let _: FoundOrStored<GeoMatch> = try await leader.georadiusbymember(
+  let _: [GeoMatch] = try await store.georadiusRo("a", longitude: 1.5, latitude: 1.5, radius: 1.5, unit: .m)
+  let _: FoundOrStored<GeoMatch> = try await store.georadiusbymember(
     "a", member: "a", radius: 1.5, unit: .m, withcoord: true, withdist: true, withhash: true,
     countBlock: .init(count: 1, any: true),
     order: .asc, store: .storekey("b"))
-  let _: [GeoMatch] = try await leader.georadiusbymemberRo("a", member: "a", radius: 1.5, unit: .m)
-  let _: [GeoMatch] = try await leader.geosearch(
+  let _: [GeoMatch] = try await store.georadiusbymemberRo("a", member: "a", radius: 1.5, unit: .m)
+  let _: [GeoMatch] = try await store.geosearch(
     "a", from: .member("b"), by: .circle(.init(radius: 1.5, unit: .m)), order: .asc,
     countBlock: .init(count: 1, any: true),
     withcoord: true, withdist: true, withhash: true)
-  let _: Int = try await leader.geosearchstore(
+  let _: Int = try await store.geosearchstore(
     destination: "a", source: "a", from: .member("b"), by: .circle(.init(radius: 1.5, unit: .m)))
 }
 

@@ -1,12 +1,11 @@
-// Generated from the public API. Programs that were written for it must compile unchanged: never edit or remove a line
-// here.
+// These calls are only compiled. They pin the labels and result types of the typed commands.
 
 import Tern
 
-func runHyperLogLogs(_ node: Node) throws {
-  let _: Int = try node.pfcount(keys: ["a"])
-  try node.pfadd("a")
-  try node.pfmerge(destkey: "a", sourcekeys: ["a"])
+func runHyperLogLogs(_ db: StandaloneKeyspace) throws {
+  let _: Int = try db.pfcount(keys: ["a"])
+  try db.pfadd("a")
+  try db.pfmerge(destkey: "a", sourcekeys: ["a"])
 }
 
 func readHyperLogLogs(_ db: borrowing Reader) throws {
@@ -19,10 +18,10 @@ func writeHyperLogLogs(_ db: borrowing Writer) throws {
   try db.pfmerge(destkey: "a", sourcekeys: ["a"])
 }
 
-func leadHyperLogLogs(_ leader: Leader) async throws {
-  let _: Int = try await leader.pfadd("a", elements: ["b"])
-  let _: Int = try await leader.pfcount(keys: ["a"])
-  try await leader.pfmerge(destkey: "a", sourcekeys: ["a"])
+func awaitHyperLogLogs(_ store: TernKeyspace) async throws {
+  let _: Int = try await store.pfadd("a", elements: ["b"])
+  let _: Int = try await store.pfcount(keys: ["a"])
+  try await store.pfmerge(destkey: "a", sourcekeys: ["a"])
 }
 
 func declareHyperLogLogs() {

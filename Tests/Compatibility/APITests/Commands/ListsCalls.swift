@@ -1,26 +1,25 @@
-// Generated from the public API. Programs that were written for it must compile unchanged: never edit or remove a line
-// here.
+// These calls are only compiled. They pin the labels and result types of the typed commands.
 
 import Tern
 
-func runLists(_ node: Node) throws {
-  let _: Bytes? = try node.lindex("a", index: 1)
-  let _: Int = try node.llen("a")
-  let _: [Int] = try node.lpos("a", element: "a")
-  let _: [Bytes] = try node.lrange("a", start: 1, stop: 1)
-  try node.linsert("a", where: .before, pivot: "a", element: "a")
-  try node.lmove(source: "a", destination: "a", wherefrom: .left, whereto: .left)
-  try node.lmpop(keys: ["a"], where: .left)
-  try node.lpop("a")
-  try node.lpush("a", elements: ["a"])
-  try node.lpushx("a", elements: ["a"])
-  try node.lrem("a", count: 1, element: "a")
-  try node.lset("a", index: 1, element: "a")
-  try node.ltrim("a", start: 1, stop: 1)
-  try node.rpop("a")
-  try node.rpoplpush(source: "a", destination: "a")
-  try node.rpush("a", elements: ["a"])
-  try node.rpushx("a", elements: ["a"])
+func runLists(_ db: StandaloneKeyspace) throws {
+  let _: Bytes? = try db.lindex("a", index: 1)
+  let _: Int = try db.llen("a")
+  let _: [Int] = try db.lpos("a", element: "a")
+  let _: [Bytes] = try db.lrange("a", start: 1, stop: 1)
+  try db.linsert("a", where: .before, pivot: "a", element: "a")
+  try db.lmove(source: "a", destination: "a", wherefrom: .left, whereto: .left)
+  try db.lmpop(keys: ["a"], where: .left)
+  try db.lpop("a")
+  try db.lpush("a", elements: ["a"])
+  try db.lpushx("a", elements: ["a"])
+  try db.lrem("a", count: 1, element: "a")
+  try db.lset("a", index: 1, element: "a")
+  try db.ltrim("a", start: 1, stop: 1)
+  try db.rpop("a")
+  try db.rpoplpush(source: "a", destination: "a")
+  try db.rpush("a", elements: ["a"])
+  try db.rpushx("a", elements: ["a"])
 }
 
 func readLists(_ db: borrowing Reader) throws {
@@ -50,32 +49,32 @@ func writeLists(_ db: borrowing Writer) throws {
   let _: Int = try db.rpushx("a", elements: ["a"])
 }
 
-func waitLists(_ node: Node) async throws {
-  let _: Bytes? = try await node.blmove(source: "a", destination: "a", wherefrom: .left, whereto: .left, timeout: 1.5)
-  let _: Popped<[Bytes]>? = try await node.blmpop(timeout: 1.5, keys: ["a"], where: .left, count: 1)
-  let _: Popped<Bytes>? = try await node.blpop(keys: ["a"], timeout: 1.5)
-  let _: Popped<Bytes>? = try await node.brpop(keys: ["a"], timeout: 1.5)
-  let _: Bytes? = try await node.brpoplpush(source: "a", destination: "a", timeout: 1.5)
+func waitLists(_ store: TernKeyspace) async throws {
+  let _: Bytes? = try await store.blmove(source: "a", destination: "a", wherefrom: .left, whereto: .left, timeout: 1.5)
+  let _: Popped<[Bytes]>? = try await store.blmpop(timeout: 1.5, keys: ["a"], where: .left, count: 1)
+  let _: Popped<Bytes>? = try await store.blpop(keys: ["a"], timeout: 1.5)
+  let _: Popped<Bytes>? = try await store.brpop(keys: ["a"], timeout: 1.5)
+  let _: Bytes? = try await store.brpoplpush(source: "a", destination: "a", timeout: 1.5)
 }
 
-func leadLists(_ leader: Leader) async throws {
-  let _: Bytes? = try await leader.lindex("a", index: 1)
-  let _: Int = try await leader.linsert("a", where: .before, pivot: "a", element: "a")
-  let _: Int = try await leader.llen("a")
-  let _: Bytes? = try await leader.lmove(source: "a", destination: "a", wherefrom: .left, whereto: .left)
-  let _: Popped<[Bytes]>? = try await leader.lmpop(keys: ["a"], where: .left, count: 1)
-  let _: [Bytes] = try await leader.lpop("a")
-  let _: [Int] = try await leader.lpos("a", element: "a", rank: 1, numMatches: 1, len: 1)
-  let _: Int = try await leader.lpush("a", elements: ["a"])
-  let _: Int = try await leader.lpushx("a", elements: ["a"])
-  let _: [Bytes] = try await leader.lrange("a", start: 1, stop: 1)
-  let _: Int = try await leader.lrem("a", count: 1, element: "a")
-  try await leader.lset("a", index: 1, element: "a")
-  try await leader.ltrim("a", start: 1, stop: 1)
-  let _: [Bytes] = try await leader.rpop("a")
-  let _: Bytes? = try await leader.rpoplpush(source: "a", destination: "a")
-  let _: Int = try await leader.rpush("a", elements: ["a"])
-  let _: Int = try await leader.rpushx("a", elements: ["a"])
+func awaitLists(_ store: TernKeyspace) async throws {
+  let _: Bytes? = try await store.lindex("a", index: 1)
+  let _: Int = try await store.linsert("a", where: .before, pivot: "a", element: "a")
+  let _: Int = try await store.llen("a")
+  let _: Bytes? = try await store.lmove(source: "a", destination: "a", wherefrom: .left, whereto: .left)
+  let _: Popped<[Bytes]>? = try await store.lmpop(keys: ["a"], where: .left, count: 1)
+  let _: [Bytes] = try await store.lpop("a")
+  let _: [Int] = try await store.lpos("a", element: "a", rank: 1, numMatches: 1, len: 1)
+  let _: Int = try await store.lpush("a", elements: ["a"])
+  let _: Int = try await store.lpushx("a", elements: ["a"])
+  let _: [Bytes] = try await store.lrange("a", start: 1, stop: 1)
+  let _: Int = try await store.lrem("a", count: 1, element: "a")
+  try await store.lset("a", index: 1, element: "a")
+  try await store.ltrim("a", start: 1, stop: 1)
+  let _: [Bytes] = try await store.rpop("a")
+  let _: Bytes? = try await store.rpoplpush(source: "a", destination: "a")
+  let _: Int = try await store.rpush("a", elements: ["a"])
+  let _: Int = try await store.rpushx("a", elements: ["a"])
 }
 
 func declareLists() {

@@ -1,16 +1,15 @@
-// Generated from the public API. Programs that were written for it must compile unchanged: never edit or remove a line
-// here.
+// These calls are only compiled. They pin the labels and result types of the typed commands.
 
 import Tern
 
-func runPubSub(_ node: Node) throws {
-  let _: [Bytes] = try node.pubsubChannels()
-  let _: Int = try node.pubsubNumpat()
-  let _: [Bytes: Int] = try node.pubsubNumsub()
-  let _: [Bytes] = try node.pubsubShardchannels()
-  let _: [Bytes: Int] = try node.pubsubShardnumsub()
-  try node.publish(channel: "a", message: "a")
-  try node.spublish(shardchannel: "a", message: "a")
+func runPubSub(_ db: StandaloneKeyspace) throws {
+  let _: [Bytes] = try db.pubsubChannels()
+  let _: Int = try db.pubsubNumpat()
+  let _: [Bytes: Int] = try db.pubsubNumsub()
+  let _: [Bytes] = try db.pubsubShardchannels()
+  let _: [Bytes: Int] = try db.pubsubShardnumsub()
+  try db.publish(channel: "a", message: "a")
+  try db.spublish(shardchannel: "a", message: "a")
 }
 
 func readPubSub(_ db: borrowing Reader) throws {
@@ -31,14 +30,14 @@ func writePubSub(_ db: borrowing Writer) throws {
   let _: Int = try db.spublish(shardchannel: "a", message: "a")
 }
 
-func leadPubSub(_ leader: Leader) async throws {
-  let _: Int = try await leader.publish(channel: "a", message: "a")
-  let _: [Bytes] = try await leader.pubsubChannels()
-  let _: Int = try await leader.pubsubNumpat()
-  let _: [Bytes: Int] = try await leader.pubsubNumsub()
-  let _: [Bytes] = try await leader.pubsubShardchannels(pattern: "b")
-  let _: [Bytes: Int] = try await leader.pubsubShardnumsub()
-  let _: Int = try await leader.spublish(shardchannel: "a", message: "a")
+func awaitPubSub(_ store: TernKeyspace) async throws {
+  let _: Int = try await store.publish(channel: "a", message: "a")
+  let _: [Bytes] = try await store.pubsubChannels()
+  let _: Int = try await store.pubsubNumpat()
+  let _: [Bytes: Int] = try await store.pubsubNumsub()
+  let _: [Bytes] = try await store.pubsubShardchannels(pattern: "b")
+  let _: [Bytes: Int] = try await store.pubsubShardnumsub()
+  let _: Int = try await store.spublish(shardchannel: "a", message: "a")
 }
 
 func declarePubSub() {

@@ -1,18 +1,17 @@
-// Generated from the public API. Programs that were written for it must compile unchanged: never edit or remove a line
-// here.
+// These calls are only compiled. They pin the labels and result types of the typed commands.
 
 import Foundation
 import Tern
 
-func runServer(_ node: Node) throws {
-  let _: Int = try node.dbsize()
-  let _: Bytes = try node.info()
-  let _: Bytes = try node.lolwut()
-  let _: Int? = try node.memoryUsage("a")
-  let _: Date = try node.time()
-  try node.flushall()
-  try node.flushdb()
-  try node.swapdb(index1: 1, index2: 1)
+func runServer(_ db: StandaloneKeyspace) throws {
+  let _: Int = try db.dbsize()
+  let _: Bytes = try db.info()
+  let _: Bytes = try db.lolwut()
+  let _: Int? = try db.memoryUsage("a")
+  let _: Date = try db.time()
+  try db.flushall()
+  try db.flushdb()
+  try db.swapdb(index1: 1, index2: 1)
 }
 
 func readServer(_ db: borrowing Reader) throws {
@@ -34,15 +33,15 @@ func writeServer(_ db: borrowing Writer) throws {
   try db.swapdb(index1: 1, index2: 1)
 }
 
-func leadServer(_ leader: Leader) async throws {
-  let _: Int = try await leader.dbsize()
-  try await leader.flushall()
-  try await leader.flushdb(flushType: .async)
-  let _: Bytes = try await leader.info()
-  let _: Bytes = try await leader.lolwut(version: 1)
-  let _: Int? = try await leader.memoryUsage("a")
-  try await leader.swapdb(index1: 1, index2: 1)
-  let _: Date = try await leader.time()
+func awaitServer(_ store: TernKeyspace) async throws {
+  let _: Int = try await store.dbsize()
+  try await store.flushall()
+  try await store.flushdb(flushType: .async)
+  let _: Bytes = try await store.info()
+  let _: Bytes = try await store.lolwut(version: 1)
+  let _: Int? = try await store.memoryUsage("a")
+  try await store.swapdb(index1: 1, index2: 1)
+  let _: Date = try await store.time()
 }
 
 func declareServer() {

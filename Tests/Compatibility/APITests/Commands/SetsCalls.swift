@@ -1,26 +1,25 @@
-// Generated from the public API. Programs that were written for it must compile unchanged: never edit or remove a line
-// here.
+// These calls are only compiled. They pin the labels and result types of the typed commands.
 
 import Tern
 
-func runSets(_ node: Node) throws {
-  let _: Int = try node.scard("a")
-  let _: [Bytes] = try node.sdiff(keys: ["a"])
-  let _: [Bytes] = try node.sinter(keys: ["a"])
-  let _: Int = try node.sintercard(keys: ["a"])
-  let _: Int = try node.sismember("a", member: "a")
-  let _: [Bytes] = try node.smembers("a")
-  let _: [Int] = try node.smismember("a", members: ["a"])
-  let _: [Bytes] = try node.srandmember("a")
-  let _: ScanPage<[Bytes]> = try node.sscan("a", cursor: 1)
-  let _: [Bytes] = try node.sunion(keys: ["a"])
-  try node.sadd("a", members: ["a"])
-  try node.sdiffstore(destination: "a", keys: ["a"])
-  try node.sinterstore(destination: "a", keys: ["a"])
-  try node.smove(source: "a", destination: "a", member: "a")
-  try node.spop("a")
-  try node.srem("a", members: ["a"])
-  try node.sunionstore(destination: "a", keys: ["a"])
+func runSets(_ db: StandaloneKeyspace) throws {
+  let _: Int = try db.scard("a")
+  let _: [Bytes] = try db.sdiff(keys: ["a"])
+  let _: [Bytes] = try db.sinter(keys: ["a"])
+  let _: Int = try db.sintercard(keys: ["a"])
+  let _: Int = try db.sismember("a", member: "a")
+  let _: [Bytes] = try db.smembers("a")
+  let _: [Int] = try db.smismember("a", members: ["a"])
+  let _: [Bytes] = try db.srandmember("a")
+  let _: ScanPage<[Bytes]> = try db.sscan("a", cursor: 1)
+  let _: [Bytes] = try db.sunion(keys: ["a"])
+  try db.sadd("a", members: ["a"])
+  try db.sdiffstore(destination: "a", keys: ["a"])
+  try db.sinterstore(destination: "a", keys: ["a"])
+  try db.smove(source: "a", destination: "a", member: "a")
+  try db.spop("a")
+  try db.srem("a", members: ["a"])
+  try db.sunionstore(destination: "a", keys: ["a"])
 }
 
 func readSets(_ db: borrowing Reader) throws {
@@ -56,24 +55,24 @@ func writeSets(_ db: borrowing Writer) throws {
   let _: Int = try db.sunionstore(destination: "a", keys: ["a"])
 }
 
-func leadSets(_ leader: Leader) async throws {
-  let _: Int = try await leader.sadd("a", members: ["a"])
-  let _: Int = try await leader.scard("a")
-  let _: [Bytes] = try await leader.sdiff(keys: ["a"])
-  let _: Int = try await leader.sdiffstore(destination: "a", keys: ["a"])
-  let _: [Bytes] = try await leader.sinter(keys: ["a"])
-  let _: Int = try await leader.sintercard(keys: ["a"])
-  let _: Int = try await leader.sinterstore(destination: "a", keys: ["a"])
-  let _: Int = try await leader.sismember("a", member: "a")
-  let _: [Bytes] = try await leader.smembers("a")
-  let _: [Int] = try await leader.smismember("a", members: ["a"])
-  let _: Int = try await leader.smove(source: "a", destination: "a", member: "a")
-  let _: [Bytes] = try await leader.spop("a")
-  let _: [Bytes] = try await leader.srandmember("a", count: 1)
-  let _: Int = try await leader.srem("a", members: ["a"])
-  let _: ScanPage<[Bytes]> = try await leader.sscan("a", cursor: 1, pattern: "b", count: 1)
-  let _: [Bytes] = try await leader.sunion(keys: ["a"])
-  let _: Int = try await leader.sunionstore(destination: "a", keys: ["a"])
+func awaitSets(_ store: TernKeyspace) async throws {
+  let _: Int = try await store.sadd("a", members: ["a"])
+  let _: Int = try await store.scard("a")
+  let _: [Bytes] = try await store.sdiff(keys: ["a"])
+  let _: Int = try await store.sdiffstore(destination: "a", keys: ["a"])
+  let _: [Bytes] = try await store.sinter(keys: ["a"])
+  let _: Int = try await store.sintercard(keys: ["a"])
+  let _: Int = try await store.sinterstore(destination: "a", keys: ["a"])
+  let _: Int = try await store.sismember("a", member: "a")
+  let _: [Bytes] = try await store.smembers("a")
+  let _: [Int] = try await store.smismember("a", members: ["a"])
+  let _: Int = try await store.smove(source: "a", destination: "a", member: "a")
+  let _: [Bytes] = try await store.spop("a")
+  let _: [Bytes] = try await store.srandmember("a", count: 1)
+  let _: Int = try await store.srem("a", members: ["a"])
+  let _: ScanPage<[Bytes]> = try await store.sscan("a", cursor: 1, pattern: "b", count: 1)
+  let _: [Bytes] = try await store.sunion(keys: ["a"])
+  let _: Int = try await store.sunionstore(destination: "a", keys: ["a"])
 }
 
 func declareSets() {

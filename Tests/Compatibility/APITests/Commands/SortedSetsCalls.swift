@@ -1,47 +1,46 @@
-// Generated from the public API. Programs that were written for it must compile unchanged: never edit or remove a line
-// here.
+// These calls are only compiled. They pin the labels and result types of the typed commands.
 
 import Tern
 
-func runSortedSets(_ node: Node) throws {
-  let _: Int = try node.zcard("a")
-  let _: Int = try node.zcount("a", min: 1.5, max: 1.5)
-  let _: SortedSetMembers = try node.zdiff(keys: ["a"])
-  let _: SortedSetMembers = try node.zinter(keys: ["a"])
-  let _: Int = try node.zintercard(keys: ["a"])
-  let _: Int = try node.zlexcount("a", min: "a", max: "a")
-  let _: [Double?] = try node.zmscore("a", members: ["a"])
-  let _: SortedSetMembers = try node.zrandmember("a")
-  let _: SortedSetMembers = try node.zrange("a", start: "a", stop: "a")
-  let _: [Bytes] = try node.zrangebylex("a", min: "a", max: "a")
-  let _: SortedSetMembers = try node.zrangebyscore("a", min: 1.5, max: 1.5)
-  let _: MemberRank? = try node.zrank("a", member: "a")
-  let _: SortedSetMembers = try node.zrevrange("a", start: 1, stop: 1)
-  let _: [Bytes] = try node.zrevrangebylex("a", max: "a", min: "a")
-  let _: SortedSetMembers = try node.zrevrangebyscore("a", max: 1.5, min: 1.5)
-  let _: MemberRank? = try node.zrevrank("a", member: "a")
+func runSortedSets(_ db: StandaloneKeyspace) throws {
+  let _: Int = try db.zcard("a")
+  let _: Int = try db.zcount("a", min: 1.5, max: 1.5)
+  let _: SortedSetMembers = try db.zdiff(keys: ["a"])
+  let _: SortedSetMembers = try db.zinter(keys: ["a"])
+  let _: Int = try db.zintercard(keys: ["a"])
+  let _: Int = try db.zlexcount("a", min: "a", max: "a")
+  let _: [Double?] = try db.zmscore("a", members: ["a"])
+  let _: SortedSetMembers = try db.zrandmember("a")
+  let _: SortedSetMembers = try db.zrange("a", start: "a", stop: "a")
+  let _: [Bytes] = try db.zrangebylex("a", min: "a", max: "a")
+  let _: SortedSetMembers = try db.zrangebyscore("a", min: 1.5, max: 1.5)
+  let _: MemberRank? = try db.zrank("a", member: "a")
+  let _: SortedSetMembers = try db.zrevrange("a", start: 1, stop: 1)
+  let _: [Bytes] = try db.zrevrangebylex("a", max: "a", min: "a")
+  let _: SortedSetMembers = try db.zrevrangebyscore("a", max: 1.5, min: 1.5)
+  let _: MemberRank? = try db.zrevrank("a", member: "a")
   let _:
     ScanPage<
       [KeyspaceContent.Scored]
-    > = try node.zscan("a", cursor: 1)
-  let _: Double? = try node.zscore("a", member: "a")
-  let _: SortedSetMembers = try node.zunion(keys: ["a"])
-  try node.zadd("a", data: [.init(score: 1.5, member: "a")])
-  try node.zdiffstore(destination: "a", keys: ["a"])
-  try node.zincrby("a", increment: 1.5, member: "a")
-  try node.zinterstore(destination: "a", keys: ["a"])
+    > = try db.zscan("a", cursor: 1)
+  let _: Double? = try db.zscore("a", member: "a")
+  let _: SortedSetMembers = try db.zunion(keys: ["a"])
+  try db.zadd("a", data: [.init(score: 1.5, member: "a")])
+  try db.zdiffstore(destination: "a", keys: ["a"])
+  try db.zincrby("a", increment: 1.5, member: "a")
+  try db.zinterstore(destination: "a", keys: ["a"])
   let _:
     Popped<
       [KeyspaceContent.Scored]
-    >? = try node.zmpop(keys: ["a"], where: .min)
-  try node.zpopmax("a")
-  try node.zpopmin("a")
-  try node.zrangestore(dst: "a", src: "a", min: "a", max: "a")
-  try node.zrem("a", members: ["a"])
-  try node.zremrangebylex("a", min: "a", max: "a")
-  try node.zremrangebyrank("a", start: 1, stop: 1)
-  try node.zremrangebyscore("a", min: 1.5, max: 1.5)
-  try node.zunionstore(destination: "a", keys: ["a"])
+    >? = try db.zmpop(keys: ["a"], where: .min)
+  try db.zpopmax("a")
+  try db.zpopmin("a")
+  try db.zrangestore(dst: "a", src: "a", min: "a", max: "a")
+  try db.zrem("a", members: ["a"])
+  try db.zremrangebylex("a", min: "a", max: "a")
+  try db.zremrangebyrank("a", start: 1, stop: 1)
+  try db.zremrangebyscore("a", min: 1.5, max: 1.5)
+  try db.zunionstore(destination: "a", keys: ["a"])
 }
 
 func readSortedSets(_ db: borrowing Reader) throws {
@@ -118,54 +117,54 @@ func writeSortedSets(_ db: borrowing Writer) throws {
   let _: Int = try db.zunionstore(destination: "a", keys: ["a"], weights: [1], aggregate: .sum)
 }
 
-func waitSortedSets(_ node: Node) async throws {
+func waitSortedSets(_ store: TernKeyspace) async throws {
   let _:
     Popped<
       [KeyspaceContent.Scored]
-    >? = try await node.bzmpop(timeout: 1.5, keys: ["a"], where: .min, count: 1)
-  let _: Popped<KeyspaceContent.Scored>? = try await node.bzpopmax(keys: ["a"], timeout: 1.5)
-  let _: Popped<KeyspaceContent.Scored>? = try await node.bzpopmin(keys: ["a"], timeout: 1.5)
+    >? = try await store.bzmpop(timeout: 1.5, keys: ["a"], where: .min, count: 1)
+  let _: Popped<KeyspaceContent.Scored>? = try await store.bzpopmax(keys: ["a"], timeout: 1.5)
+  let _: Popped<KeyspaceContent.Scored>? = try await store.bzpopmin(keys: ["a"], timeout: 1.5)
 }
 
-func leadSortedSets(_ leader: Leader) async throws {
-  let _: ScoreChange = try await leader.zadd(
+func awaitSortedSets(_ store: TernKeyspace) async throws {
+  let _: ScoreChange = try await store.zadd(
     "a", condition: .nx, comparison: .gt, change: true, increment: true, data: [.init(score: 1.5, member: "a")])
-  let _: Int = try await leader.zcard("a")
-  let _: Int = try await leader.zcount("a", min: 1.5, max: 1.5)
-  let _: SortedSetMembers = try await leader.zdiff(keys: ["a"])
-  let _: Int = try await leader.zdiffstore(destination: "a", keys: ["a"])
-  let _: Double = try await leader.zincrby("a", increment: 1.5, member: "a")
-  let _: SortedSetMembers = try await leader.zinter(keys: ["a"], weights: [1], aggregate: .sum, withscores: true)
-  let _: Int = try await leader.zintercard(keys: ["a"])
-  let _: Int = try await leader.zinterstore(destination: "a", keys: ["a"], weights: [1], aggregate: .sum)
-  let _: Int = try await leader.zlexcount("a", min: "a", max: "a")
-  let _: Popped<[KeyspaceContent.Scored]>? = try await leader.zmpop(keys: ["a"], where: .min, count: 1)
-  let _: [Double?] = try await leader.zmscore("a", members: ["a"])
-  let _: [KeyspaceContent.Scored] = try await leader.zpopmax("a", count: 1)
-  let _: [KeyspaceContent.Scored] = try await leader.zpopmin("a")
-  let _: SortedSetMembers = try await leader.zrandmember("a", options: .init(count: 1, withscores: true))
-  let _: SortedSetMembers = try await leader.zrange("a", start: "a", stop: "a")
-  let _: [Bytes] = try await leader.zrangebylex("a", min: "a", max: "a", limit: .init(offset: 1, count: 1))
-  let _: SortedSetMembers = try await leader.zrangebyscore("a", min: 1.5, max: 1.5)
-  let _: Int = try await leader.zrangestore(
+  let _: Int = try await store.zcard("a")
+  let _: Int = try await store.zcount("a", min: 1.5, max: 1.5)
+  let _: SortedSetMembers = try await store.zdiff(keys: ["a"])
+  let _: Int = try await store.zdiffstore(destination: "a", keys: ["a"])
+  let _: Double = try await store.zincrby("a", increment: 1.5, member: "a")
+  let _: SortedSetMembers = try await store.zinter(keys: ["a"], weights: [1], aggregate: .sum, withscores: true)
+  let _: Int = try await store.zintercard(keys: ["a"])
+  let _: Int = try await store.zinterstore(destination: "a", keys: ["a"], weights: [1], aggregate: .sum)
+  let _: Int = try await store.zlexcount("a", min: "a", max: "a")
+  let _: Popped<[KeyspaceContent.Scored]>? = try await store.zmpop(keys: ["a"], where: .min, count: 1)
+  let _: [Double?] = try await store.zmscore("a", members: ["a"])
+  let _: [KeyspaceContent.Scored] = try await store.zpopmax("a", count: 1)
+  let _: [KeyspaceContent.Scored] = try await store.zpopmin("a")
+  let _: SortedSetMembers = try await store.zrandmember("a", options: .init(count: 1, withscores: true))
+  let _: SortedSetMembers = try await store.zrange("a", start: "a", stop: "a")
+  let _: [Bytes] = try await store.zrangebylex("a", min: "a", max: "a", limit: .init(offset: 1, count: 1))
+  let _: SortedSetMembers = try await store.zrangebyscore("a", min: 1.5, max: 1.5)
+  let _: Int = try await store.zrangestore(
     dst: "a", src: "a", min: "a", max: "a", sortby: .byscore, rev: true, limit: .init(offset: 1, count: 1))
-  let _: MemberRank? = try await leader.zrank("a", member: "a")
-  let _: Int = try await leader.zrem("a", members: ["a"])
-  let _: Int = try await leader.zremrangebylex("a", min: "a", max: "a")
-  let _: Int = try await leader.zremrangebyrank("a", start: 1, stop: 1)
-  let _: Int = try await leader.zremrangebyscore("a", min: 1.5, max: 1.5)
-  let _: SortedSetMembers = try await leader.zrevrange("a", start: 1, stop: 1, withscores: true)
-  let _: [Bytes] = try await leader.zrevrangebylex("a", max: "a", min: "a")
-  let _: SortedSetMembers = try await leader.zrevrangebyscore(
+  let _: MemberRank? = try await store.zrank("a", member: "a")
+  let _: Int = try await store.zrem("a", members: ["a"])
+  let _: Int = try await store.zremrangebylex("a", min: "a", max: "a")
+  let _: Int = try await store.zremrangebyrank("a", start: 1, stop: 1)
+  let _: Int = try await store.zremrangebyscore("a", min: 1.5, max: 1.5)
+  let _: SortedSetMembers = try await store.zrevrange("a", start: 1, stop: 1, withscores: true)
+  let _: [Bytes] = try await store.zrevrangebylex("a", max: "a", min: "a")
+  let _: SortedSetMembers = try await store.zrevrangebyscore(
     "a", max: 1.5, min: 1.5, withscores: true, limit: .init(offset: 1, count: 1))
-  let _: MemberRank? = try await leader.zrevrank("a", member: "a")
+  let _: MemberRank? = try await store.zrevrank("a", member: "a")
   let _:
     ScanPage<
       [KeyspaceContent.Scored]
-    > = try await leader.zscan("a", cursor: 1, pattern: "b", count: 1)
-  let _: Double? = try await leader.zscore("a", member: "a")
-  let _: SortedSetMembers = try await leader.zunion(keys: ["a"], weights: [1], aggregate: .sum, withscores: true)
-  let _: Int = try await leader.zunionstore(destination: "a", keys: ["a"])
+    > = try await store.zscan("a", cursor: 1, pattern: "b", count: 1)
+  let _: Double? = try await store.zscore("a", member: "a")
+  let _: SortedSetMembers = try await store.zunion(keys: ["a"], weights: [1], aggregate: .sum, withscores: true)
+  let _: Int = try await store.zunionstore(destination: "a", keys: ["a"])
 }
 
 func declareSortedSets() {

@@ -1,33 +1,32 @@
-// Generated from the public API. Programs that were written for it must compile unchanged: never edit or remove a line
-// here.
+// These calls are only compiled. They pin the labels and result types of the typed commands.
 
 import Foundation
 import Tern
 
 private let date = Date(timeIntervalSince1970: 1_800_000_000)
 
-func runStreams(_ node: Node) throws {
-  let _: [StreamConsumerInfo] = try node.xinfoConsumers("a", group: "a")
-  let _: [StreamGroupInfo] = try node.xinfoGroups("a")
-  let _: StreamInfo = try node.xinfoStream("a")
-  let _: Int = try node.xlen("a")
-  let _: StreamPending = try node.xpending("a", group: "a")
-  let _: [KeyspaceContent.Entry] = try node.xrange("a", start: "a", end: "a")
-  let _: [StreamEntries] = try node.xread(streams: .init(keys: ["a"], ids: ["a"]))
-  let _: [KeyspaceContent.Entry] = try node.xrevrange("a", end: "a", start: "a")
-  try node.xack("a", group: "a", ids: ["a"])
-  try node.xadd("a", idSelector: .autoId, data: [.init(field: "a", value: "a")])
-  try node.xautoclaim("a", group: "a", consumer: "a", minIdleTime: "a", start: "a")
-  try node.xclaim("a", group: "a", consumer: "a", minIdleTime: "a", ids: ["a"])
-  try node.xdel("a", ids: ["a"])
-  try node.xgroupCreate("a", group: "a", idSelector: .id("b"))
-  try node.xgroupCreateconsumer("a", group: "a", consumer: "a")
-  try node.xgroupDelconsumer("a", group: "a", consumer: "a")
-  try node.xgroupDestroy("a", group: "a")
-  try node.xgroupSetid("a", group: "a", idSelector: .id("b"))
-  try node.xreadgroup(groupBlock: .init(group: "a", consumer: "a"), streams: .init(keys: ["a"], ids: ["a"]))
-  try node.xsetid("a", lastId: "a")
-  try node.xtrim("a", trim: .init(strategy: .maxlen, operator: .equal, threshold: "a", count: 1))
+func runStreams(_ db: StandaloneKeyspace) throws {
+  let _: [StreamConsumerInfo] = try db.xinfoConsumers("a", group: "a")
+  let _: [StreamGroupInfo] = try db.xinfoGroups("a")
+  let _: StreamInfo = try db.xinfoStream("a")
+  let _: Int = try db.xlen("a")
+  let _: StreamPending = try db.xpending("a", group: "a")
+  let _: [KeyspaceContent.Entry] = try db.xrange("a", start: "a", end: "a")
+  let _: [StreamEntries] = try db.xread(streams: .init(keys: ["a"], ids: ["a"]))
+  let _: [KeyspaceContent.Entry] = try db.xrevrange("a", end: "a", start: "a")
+  try db.xack("a", group: "a", ids: ["a"])
+  try db.xadd("a", idSelector: .autoId, data: [.init(field: "a", value: "a")])
+  try db.xautoclaim("a", group: "a", consumer: "a", minIdleTime: "a", start: "a")
+  try db.xclaim("a", group: "a", consumer: "a", minIdleTime: "a", ids: ["a"])
+  try db.xdel("a", ids: ["a"])
+  try db.xgroupCreate("a", group: "a", idSelector: .id("b"))
+  try db.xgroupCreateconsumer("a", group: "a", consumer: "a")
+  try db.xgroupDelconsumer("a", group: "a", consumer: "a")
+  try db.xgroupDestroy("a", group: "a")
+  try db.xgroupSetid("a", group: "a", idSelector: .id("b"))
+  try db.xreadgroup(groupBlock: .init(group: "a", consumer: "a"), streams: .init(keys: ["a"], ids: ["a"]))
+  try db.xsetid("a", lastId: "a")
+  try db.xtrim("a", trim: .init(strategy: .maxlen, operator: .equal, threshold: "a", count: 1))
 }
 
 func readStreams(_ db: borrowing Reader) throws {
@@ -75,38 +74,38 @@ func writeStreams(_ db: borrowing Writer) throws {
   let _: Int = try db.xtrim("a", trim: .init(strategy: .maxlen, operator: .equal, threshold: "a", count: 1))
 }
 
-func waitStreams(_ node: Node) async throws {
-  let _: [StreamEntries] = try await node.xread(count: 1, milliseconds: 1, streams: .init(keys: ["a"], ids: ["a"]))
-  let _: [StreamEntries] = try await node.xreadgroup(
+func waitStreams(_ store: TernKeyspace) async throws {
+  let _: [StreamEntries] = try await store.xread(count: 1, milliseconds: 1, streams: .init(keys: ["a"], ids: ["a"]))
+  let _: [StreamEntries] = try await store.xreadgroup(
     groupBlock: .init(group: "a", consumer: "a"), count: 1, milliseconds: 1, noack: true,
     streams: .init(keys: ["a"], ids: ["a"]))
 }
 
-func leadStreams(_ leader: Leader) async throws {
-  let _: Int = try await leader.xack("a", group: "a", ids: ["a"])
-  let _: Bytes? = try await leader.xadd("a", idSelector: .autoId, data: [.init(field: "a", value: "a")])
-  let _: AutoClaimed = try await leader.xautoclaim(
+func awaitStreams(_ store: TernKeyspace) async throws {
+  let _: Int = try await store.xack("a", group: "a", ids: ["a"])
+  let _: Bytes? = try await store.xadd("a", idSelector: .autoId, data: [.init(field: "a", value: "a")])
+  let _: AutoClaimed = try await store.xautoclaim(
     "a", group: "a", consumer: "a", minIdleTime: "a", start: "a", count: 1, justid: true)
-  let _: ClaimedEntries = try await leader.xclaim("a", group: "a", consumer: "a", minIdleTime: "a", ids: ["a"])
-  let _: Int = try await leader.xdel("a", ids: ["a"])
-  try await leader.xgroupCreate("a", group: "a", idSelector: .id("b"))
-  let _: Int = try await leader.xgroupCreateconsumer("a", group: "a", consumer: "a")
-  let _: Int = try await leader.xgroupDelconsumer("a", group: "a", consumer: "a")
-  let _: Int = try await leader.xgroupDestroy("a", group: "a")
-  try await leader.xgroupSetid("a", group: "a", idSelector: .id("b"))
-  let _: [StreamConsumerInfo] = try await leader.xinfoConsumers("a", group: "a")
-  let _: [StreamGroupInfo] = try await leader.xinfoGroups("a")
-  let _: StreamInfo = try await leader.xinfoStream("a", fullBlock: .init(count: 1))
-  let _: Int = try await leader.xlen("a")
-  let _: StreamPending = try await leader.xpending(
+  let _: ClaimedEntries = try await store.xclaim("a", group: "a", consumer: "a", minIdleTime: "a", ids: ["a"])
+  let _: Int = try await store.xdel("a", ids: ["a"])
+  try await store.xgroupCreate("a", group: "a", idSelector: .id("b"))
+  let _: Int = try await store.xgroupCreateconsumer("a", group: "a", consumer: "a")
+  let _: Int = try await store.xgroupDelconsumer("a", group: "a", consumer: "a")
+  let _: Int = try await store.xgroupDestroy("a", group: "a")
+  try await store.xgroupSetid("a", group: "a", idSelector: .id("b"))
+  let _: [StreamConsumerInfo] = try await store.xinfoConsumers("a", group: "a")
+  let _: [StreamGroupInfo] = try await store.xinfoGroups("a")
+  let _: StreamInfo = try await store.xinfoStream("a", fullBlock: .init(count: 1))
+  let _: Int = try await store.xlen("a")
+  let _: StreamPending = try await store.xpending(
     "a", group: "a", filters: .init(minIdleTime: 1, start: "a", end: "a", count: 1, consumer: "b"))
-  let _: [KeyspaceContent.Entry] = try await leader.xrange("a", start: "a", end: "a")
-  let _: [StreamEntries] = try await leader.xread(count: 1, streams: .init(keys: ["a"], ids: ["a"]))
-  let _: [StreamEntries] = try await leader.xreadgroup(
+  let _: [KeyspaceContent.Entry] = try await store.xrange("a", start: "a", end: "a")
+  let _: [StreamEntries] = try await store.xread(count: 1, streams: .init(keys: ["a"], ids: ["a"]))
+  let _: [StreamEntries] = try await store.xreadgroup(
     groupBlock: .init(group: "a", consumer: "a"), streams: .init(keys: ["a"], ids: ["a"]))
-  let _: [KeyspaceContent.Entry] = try await leader.xrevrange("a", end: "a", start: "a", count: 1)
-  try await leader.xsetid("a", lastId: "a")
-  let _: Int = try await leader.xtrim("a", trim: .init(strategy: .maxlen, operator: .equal, threshold: "a", count: 1))
+  let _: [KeyspaceContent.Entry] = try await store.xrevrange("a", end: "a", start: "a", count: 1)
+  try await store.xsetid("a", lastId: "a")
+  let _: Int = try await store.xtrim("a", trim: .init(strategy: .maxlen, operator: .equal, threshold: "a", count: 1))
 }
 
 func declareStreams() {

@@ -24,10 +24,10 @@ extension PageTests {
           cluster: cluster))
     }
     defer { withExtendedLifetime(folders) { for node in nodes { node.stop() } } }
-    let collections = nodes.map { $0.leader(within: .seconds(60)).collection(Errand.self) }
+    let collections = nodes.map { $0.keyspace.with(timeLimit: .seconds(60)).records(Errand.self) }
     for node in nodes { try node.start() }
     for id in 1...30 { try await collections[id % 3].insert(Errand(id: id, owner: "user \(id % 5)", day: id)) }
-    for errands in collections { _ = try await errands.where(\.owner == "user 1").order(by: \.day).page(2, .leader) }
+    for errands in collections { _ = try await errands.where(\.owner == "user 1").order(by: \.day).page(2) }
     var settings = ConsoleSite.Settings()
     settings.entry = .open
     settings.mayWrite = true

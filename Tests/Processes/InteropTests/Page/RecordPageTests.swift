@@ -26,10 +26,10 @@ extension PageTests {
     try node.start()
     defer { node.stop() }
     let client = try TestClient(port: try #require(node.port))
-    try node.set("chore:99", #"{"id":99}"#)
-    let (chores, teams) = (node.collection(Chore.self), node.collection(Team.self))
-    _ = try await (chores.skippingUnreadable().count(.local), teams.count(.local))
-    let memos = node.collection(Memo.self)
+    try await node.keyspace.set("chore:99", #"{"id":99}"#)
+    let (chores, teams) = (node.keyspace.records(Chore.self), node.keyspace.records(Team.self))
+    _ = try await (chores.skippingUnreadable().count(), teams.count())
+    let memos = node.keyspace.records(Memo.self)
     // JavaScript's numbers cannot hold it.
     let large: Int = 9_007_199_254_740_993
     try await teams.insert(Team(id: large, name: "Printers"))
@@ -68,10 +68,10 @@ extension PageTests {
     try await browser.click(".editor .save:enabled")
     try await browser.shows("has been changed", in: ".editor [role=alert]")
     try await browser.shows("theirs", in: ".editor pre")
-    #expect(try chores.get(7)?.title == "theirs")
+    #expect(try await chores.get(7)?.title == "theirs")
     try await browser.click(".editor .overwrite:enabled")
     try await browser.shows("mine", in: ".records td")
-    #expect(try chores.get(7)?.team == large)
+    #expect(try await chores.get(7)?.team == large)
     #expect(try client.command("TTL", "chore:7").integerValue ?? 0 > 0)
 
     try await browser.shows("1 unreadable key left out", in: ".pager .bad")
@@ -97,7 +97,7 @@ extension PageTests {
     try await browser.shows("1 to 25 of 31", in: ".pager span")
     _ = try await chores.where(.all).delete()
 
-    try node.write { db in
+    try await node.keyspace.transaction { db in
       for id in 1...1100 {
         try db.insert(
           Memo(
@@ -130,7 +130,7 @@ extension PageTests {
     #expect(try await browser.run("document.activeElement.textContent") == "Cancel")
     try await browser.click("dialog[open] button[value=yes]")
     try await browser.shows("Nothing matches", in: ".pager span")
-    #expect(try memos.count() == 0)
+    #expect(try await memos.count() == 0)
     #expect(browser.complaints == [])
     server.stop()
     site.stop()

@@ -48,6 +48,21 @@ extension TernKeyspace {
 
 /// Closures that catch the errors with which Tern discards a run.
 @Suite(.timeLimit(.minutes(5))) struct CaughtErrorTests {
+  @Test(arguments: [
+    ("tern-script-time-limit 20", "while true do end"),
+    ("tern-script-memory-limit 4mb", "return #string.rep('x', 16000000)"),
+    ("tern-script-memory-limit 4mb", "local all = {} for i = 1, 1e7 do all[i] = i end return 1"),
+  ])
+  func `a script that meets a limit ends the transaction`(limit: String, script: String) async throws {
+    let node = try Node(configuration: .init(text: limit))
+    try node.start()
+    defer { node.stop() }
+    await #expect(throws: TernError.self) {
+      try await node.keyspace.transaction { db in try db.set("result", (try? db.eval(script, as: Int.self)) ?? 0) }
+    }
+    #expect(try await !node.keyspace.exists("result"))
+  }
+
   enum Call: CaseIterable {
     case read, wrappingRead, observer, transaction, wrappingTransaction, procedure, wrappingProcedure, command
   }

@@ -4,31 +4,8 @@ import TestSupport
 import Testing
 import VirtualClock
 
-/// What real members of a quorum do for synchronous writes, and for a client that can be redirected.
+/// What real members of a quorum do for a client that can be redirected.
 @Suite(.timeLimit(.minutes(3))) struct KeyspaceOnMembersTests {
-  @Test func `each synchronous write logs its replacement once for its line`() async throws {
-    let (directory, port, log) = (try TemporaryDirectory(), try FreePorts.consecutive(1), LogLines())
-    let cluster = Node.Configuration.Cluster.discovering(by: .names(["127.0.0.1:\(port)"]), size: 1)
-    let node = try runningNode(.init(port: port, directory: directory.path, cluster: cluster), log: log)
-    defer { withExtendedLifetime(directory) { node.stop() } }
-    try await node.keyspace.increment("awaited")
-    let first = #line + 2
-    for _ in 0..<2 {
-      try node.increment("n")
-      try node.increment("n")
-      try node.incr("n")
-      try node.set(Key<[Int]>("list"), [1])
-      try node.write { db in try db.set("n", 1) }
-    }
-    let replacements = ["increment(…)", "increment(…)", "incr(…)", "set(…)", "transaction { db in … }"]
-    let lines = log.containing("without waiting for the quorum")
-    try #require(lines.count == replacements.count, "\(lines)")
-    for (offset, line) in lines.enumerated() {
-      #expect(line.hasPrefix("\(#fileID):\(first + offset) "))
-      #expect(line.hasSuffix("try await node.keyspace.\(replacements[offset])"))
-    }
-  }
-
   @Test(arguments: [true, false])
   func `a forwarding member keeps valkey-swift through a change of the leader`(beginsOnLeader: Bool) async throws {
     let trio = try await VirtualTrio(forwardsWrites: true)
@@ -49,7 +26,7 @@ import VirtualClock
     try await trio.clock.wait(for: "the waiting client") {
       try await trio[leader]?.keyspace.info(sections: ["clients"]).description.contains("blocked_clients:0") == false
     }
-    try await member.leader.handOver()
+    try await member.handOver()
     _ = try await trio.leader()
     #expect(try client.command("INCR", "n").integerValue == 2)
     #expect(try client.command("GET", "n").text == "2")

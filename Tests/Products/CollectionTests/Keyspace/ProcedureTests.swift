@@ -178,10 +178,10 @@ private struct Bank {
       }
       #expect(awaited?.serverCode == "OOM")
       let direct = #expect(throws: TernError.self) {
-        try node.write { db in for number in 0..<count { try db.set("key:\(number)", value) } }
+        try node.standalone().write { db in for number in 0..<count { try db.set("key:\(number)", value) } }
       }
       #expect(direct?.serverCode == "OOM")
-      #expect(try node.get("key:0", as: String.self) == nil)
+      #expect(try node.standalone().get("key:0", as: String.self) == nil)
     }
     #expect(try await fill(10) == 10)
   }
@@ -189,7 +189,7 @@ private struct Bank {
   @Test(arguments: ["twice", "taken", "two words"])
   func `a name that is invalid or taken stops the start, and its calls`(name: String) async throws {
     let node = try Node(configuration: .init(port: 0))
-    node.register(Occupant.self)
+    node.keyspace.register(Occupant.self)
     _ = node.keyspace.procedure("twice") { _ in 1 }
     let second = node.keyspace.procedure(name) { _ in 2 }
     #expect(await #expect(throws: TernError.self) { try await second() }?.code == .configuration)

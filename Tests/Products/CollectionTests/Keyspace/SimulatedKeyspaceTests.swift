@@ -77,7 +77,7 @@ import Testing
     }
     try cluster.isolate(leader.name)
     try #require(try await leader.keyspace.get("n") == 1)
-    try leader.write { db in try db.set("n", 2) }
+    try leader.writeUncommitted { db in try db.set("n", 2) }
     let store = leader.keyspace.with(timeLimit: .seconds(2))
     #expect(await failure { _ = try await store.snapshot() }.hasPrefix("stale"))
     cluster.heal()
@@ -87,7 +87,7 @@ import Testing
   @Test func `a copy whose writes do not wait still reads only committed data`() async throws {
     try await leader.keyspace.set("n", 1)
     try cluster.isolate(leader.name)
-    try leader.write { db in try db.set("n", 2) }
+    try leader.writeUncommitted { db in try db.set("n", 2) }
     let store = leader.keyspace.with(durability: .async).with(timeLimit: .seconds(2))
     #expect((try? await store.get("n")) != "2")
     #expect((try? await store.pipeline([.get("n")])) != ["2"])
@@ -98,7 +98,7 @@ import Testing
     let began = try await leader.keyspace.read { db in db.unixMilliseconds }
     async let heard = subscription.first { _ in true }
     // The listener stops advancing the time after a second.
-    try await waitUntil("an idle listener") { try leader.read { db in db.unixMilliseconds } >= began + 1000 }
+    try await waitUntil("an idle listener") { try leader.readLocally { db in db.unixMilliseconds } >= began + 1000 }
     try await near.keyspace.publish("hello", to: "room")
     #expect(await heard == .message("hello", channel: "room"))
   }

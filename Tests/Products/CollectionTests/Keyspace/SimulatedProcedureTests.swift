@@ -76,7 +76,7 @@ enum Seller {
     let otherResult = new.procedure("result") { db in "\(try db.increment("runs"))" }
     #expect(await isRefused { try await otherResult() })
 
-    old.register(CountCommand.self)
+    old.keyspace.register(CountCommand.self)
     let formerCommand = new.procedure("count") { (db, _: Bytes) in try db.increment("runs") }
     #expect(await isRefused { try await formerCommand("a") })
 
@@ -141,6 +141,6 @@ enum Seller {
     #expect(try await count() == 1)
     #expect(cluster.failover())
     #expect(try await count() == 2)
-    #expect(try cluster.command("APP.COUNT").integer == 3)
+    #expect(try cluster.redisClient.command("APP.COUNT").integer == 3)
   }
 }

@@ -185,15 +185,16 @@ private struct UserV3: Versioned, Equatable {
     if isPlain { configuration.coder = .plain }
     let node: Node = try started(configuration)
     defer { node.stop() }
+    let db = try node.standalone()
     let key: Key<UserV1> = "user"
-    try node.set("user", #"{"name":"a","vip":true}"#)
-    try node.update(key) { $0?.name += "b" }
-    try await node.leader.update(key) { $0?.name += "c" }
-    #expect(try node.get("user", as: String.self) == #"{"name":"abc","vip":true}"#)
-    try node.update(Key<UserV2>("user")) { _ in }
-    let error: TernError? = await failure { try await node.leader.update(key) { $0 = nil } }
+    try db.set("user", #"{"name":"a","vip":true}"#)
+    try db.update(key) { $0?.name += "b" }
+    try await node.keyspace.update(key) { $0?.name += "c" }
+    #expect(try db.get("user", as: String.self) == #"{"name":"abc","vip":true}"#)
+    try db.update(Key<UserV2>("user")) { _ in }
+    let error: TernError? = await failure { try await node.keyspace.update(key) { $0 = nil } }
     #expect(error?.code == .newerVersion && error?.message.contains("'user'") == true)
-    #expect(try node.get(Key<UserV2>("user"))?.names == ["abc"])
+    #expect(try db.get(Key<UserV2>("user"))?.names == ["abc"])
   }
 
   @Test func `the arguments of a command have defaults and versions`() throws {
@@ -206,15 +207,16 @@ private struct UserV3: Versioned, Equatable {
     }
     let node: Node = try started()
     defer { node.stop() }
-    node.register(Greet.self)
-    #expect(try node.command("TEST.GREET", #"{"name":"a"}"#).string == #"["a"] 4 !"#)
-    #expect(try node.command("TEST.GREET", #"{"name":"a"}"#, "{}").string == #"["a"] 1 !"#)
+    let data = try node.standalone()
+    node.keyspace.register(Greet.self)
+    #expect(try data.command("TEST.GREET", #"{"name":"a"}"#).string == #"["a"] 4 !"#)
+    #expect(try data.command("TEST.GREET", #"{"name":"a"}"#, "{}").string == #"["a"] 1 !"#)
     let user: UserV2 = UserV2(migrating: UserV1(name: "b"))
     #expect(try Greet(user: user).words().count == 2)
     for mark in [nil, "", "\\", "?"] {
       let words: [Bytes] = try Greet(user: user, mark: mark).words()
       try #require(words.count == 4)
-      #expect(try node.command("TEST.GREET", words[1], words[2], words[3]).string == #"["b"] 4 \#(mark ?? "nil")"#)
+      #expect(try data.command("TEST.GREET", words[1], words[2], words[3]).string == #"["b"] 4 \#(mark ?? "nil")"#)
     }
   }
 }

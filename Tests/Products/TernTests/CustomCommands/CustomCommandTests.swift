@@ -9,38 +9,40 @@ private func withShop<Value>(_ configuration: Node.Configuration = .init(port: 0
   -> Value
 {
   let node = try Node(configuration: configuration)
-  node.register(Release.self, Take.self, Echo.self, Look.self)
+  node.keyspace.register(Release.self, Take.self, Echo.self, Look.self)
   try node.start()
   defer { node.stop() }
   return try await body(node)
 }
 
 @Suite struct CustomCommandTests {
-  @Test func `a command is the same from Swift, by the leader, by name and from a client`() async throws {
+  @Test func `a command is the same in a closure, on the store, by name and from a client`() async throws {
     try await withShop { node in
+      let db = try node.standalone()
       let client = try TestClient(port: try #require(node.port))
-      for token in 1...4 { try node.set("lock:\(token)", token) }
-      #expect(try node.run(Release(lock: "1", token: 1)))
-      #expect(try await node.leader.run(Release(lock: "2", token: 2)))
-      #expect(try node.command("SHOP.RELEASE", "3", 3).integer == 1)
+      for token in 1...4 { try db.set("lock:\(token)", token) }
+      #expect(try db.write { try $0.run(Release(lock: "1", token: 1)) })
+      #expect(try await node.keyspace.run(Release(lock: "2", token: 2)))
+      #expect(try db.command("SHOP.RELEASE", "3", 3).integer == 1)
       #expect(try client.command("shop.release", "4", "4") == .integer(1))
       #expect(try client.command("SHOP.RELEASE", "4", "4") == .integer(0))
-      #expect(try !node.run(Release(lock: "1", token: 1)))
-      #expect(try node.count == 0)
+      #expect(try !db.write { try $0.run(Release(lock: "1", token: 1)) })
+      #expect(try db.count == 0)
     }
   }
 
   @Test func `a command that throws changes nothing, and its error has its text`() async throws {
     try await withShop { node in
+      let db = try node.standalone()
       let client = try TestClient(port: try #require(node.port))
-      try node.set("stock:pen", 3)
-      #expect(throws: SoldOut.self) { try node.run(Take(item: "pen", count: 4)) }
-      let soldOut = await failure { try await node.leader.run(Take(item: "pen", count: 4)) }
+      try db.set("stock:pen", 3)
+      #expect(throws: SoldOut.self) { try db.write { try $0.run(Take(item: "pen", count: 4)) } }
+      let soldOut = await failure { try await node.keyspace.run(Take(item: "pen", count: 4)) }
       #expect(soldOut?.message == "ERR SoldOut()" && soldOut?.isOutcomeUnknown == false)
       #expect(try client.command("SHOP.TAKE", "pen", "4") == .error(Array("ERR SoldOut()".utf8)))
-      #expect(try node.get("stock:pen") == 3)
-      try node.set("stock:ink", "many")
-      let wrong = await failure { try await node.leader.run(Take(item: "ink", count: 1)) }
+      #expect(try db.get("stock:pen") == 3)
+      try db.set("stock:ink", "many")
+      let wrong = await failure { try await node.keyspace.run(Take(item: "ink", count: 1)) }
       #expect(wrong?.code == .notAnInteger)
     }
   }
@@ -49,8 +51,9 @@ private func withShop<Value>(_ configuration: Node.Configuration = .init(port: 0
     async throws
   {
     try await withShop { node in
+      let data = try node.standalone()
       let client = try TestClient(port: try #require(node.port))
-      try node.set("stock:pen", 3)
+      try data.set("stock:pen", 3)
       #expect(try client.command("MULTI").text == "OK")
       for words in [["INCR", "n"], ["SHOP.TAKE", "pen", "9"], ["SHOP.TAKE", "pen", "1"]] {
         try client.send(RESPCommand.encode(words.map { Array($0.utf8) }))
@@ -58,28 +61,27 @@ private func withShop<Value>(_ configuration: Node.Configuration = .init(port: 0
       }
       #expect(try client.command("EXEC") == .array([.integer(1), .error(Array("ERR SoldOut()".utf8)), .integer(2)]))
       // By name, within a closure that could catch the error.
-      try node.write { db in
+      try data.write { db in
         #expect(throws: TernError.self) { try db.command("SHOP.TAKE", "pen", 9) }
         try db.increment("n")
       }
-      #expect(try node.get("stock:pen") == 2)
-      #expect(try node.get("n") == 2)
+      #expect(try data.get("stock:pen") == 2)
+      #expect(try data.get("n") == 2)
       #expect {
-        try node.write { db in
+        try data.write { db in
           try db.increment("n")
           _ = try? db.command("SHOP.TAKE", "pen", 9)
         }
       } throws: { error in
         "\(error)".contains("the transaction is undone: SHOP.TAKE failed in it after it had written")
       }
-      #expect(try node.get("stock:pen") == 2)
-      #expect(try node.get("n") == 2)
-      let left = try node.write { db in try db.run(Take(item: "pen", count: 1)) }
+      #expect(try data.get("stock:pen") == 2)
+      #expect(try data.get("n") == 2)
+      let left = try data.write { db in try db.run(Take(item: "pen", count: 1)) }
       #expect(left == 1)
     }
   }
 
-  @available(*, deprecated)
   @Test func `arguments and results of all kinds arrive as they were`() async throws {
     try await withShop { node in
       let calls = [
@@ -88,12 +90,12 @@ private func withShop<Value>(_ configuration: Node.Configuration = .init(port: 0
         Echo(text: "x", number: 1, note: "\\n", ratio: -1e300, isOn: false, mode: .plain),
       ]
       for call in calls {
-        let direct = try await node.leader.run(call)
-        let (sent, _) = try await node.leader.transaction(.command(call), .incr("n"))
+        let direct = try await node.keyspace.run(call)
+        let (sent, _) = try await node.keyspace.pipelineResults(.command(call), .incr("n"))
         #expect(try sent.get() == direct && direct.note == call.note && direct.payload == call.payload)
       }
       #expect(Echo.name == "TERNTESTS.ECHO")
-      #expect(try node.run(Echo(text: "x"), database: 3).text == "X")
+      #expect(try await node.keyspace.with(database: 3).run(Echo(text: "x")).text == "X")
     }
   }
 
@@ -114,23 +116,23 @@ private func withShop<Value>(_ configuration: Node.Configuration = .init(port: 0
   @Test func `a call with an id runs once, whichever client repeats it`() async throws {
     try await withShop { node in
       let client = try TestClient(port: try #require(node.port))
-      try node.set("stock:pen", 5)
-      #expect(try await node.leader.run(Take(item: "pen", count: 1), once: "order:1") == 4)
-      #expect(try await node.leader.run(Take(item: "pen", count: 1), once: "order:1") == 4)
+      try node.standalone().set("stock:pen", 5)
+      #expect(try await node.keyspace.run(Take(item: "pen", count: 1), once: "order:1") == 4)
+      #expect(try await node.keyspace.run(Take(item: "pen", count: 1), once: "order:1") == 4)
       #expect(try client.command("TERN.ONCE", "order:1", "1000", "shop.take", "pen", "1") == .integer(4))
       #expect(try client.command("TERN.ONCE", "order:2", "1000", "SHOP.TAKE", "pen", "1") == .integer(3))
-      #expect(try await node.leader.run(Take(item: "pen", count: 1), once: "order:2") == 3)
-      let other = await failure { try await node.leader.run(Take(item: "pen", count: 2), once: "order:1") }
+      #expect(try await node.keyspace.run(Take(item: "pen", count: 1), once: "order:2") == 3)
+      let other = await failure { try await node.keyspace.run(Take(item: "pen", count: 2), once: "order:1") }
       #expect(other?.message == "ERR the id 'order:1' was used for another call")
-      #expect(await failure { try await node.leader.run(Take(item: "pen", count: 9), once: "order:3") } != nil)
-      #expect(try await node.leader.run(Take(item: "pen", count: 3), once: "order:4") == 0)
+      #expect(await failure { try await node.keyspace.run(Take(item: "pen", count: 9), once: "order:3") } != nil)
+      #expect(try await node.keyspace.run(Take(item: "pen", count: 3), once: "order:4") == 0)
       #expect(
         try client.command("TERN.ONCE", "x", "1000", "INCR", "n").text?.hasPrefix(
           "ERR 'INCR' is not a command that the program") == true)
       #expect(
         try client.command("TERN.ONCE", "x", "0", "SHOP.TAKE", "pen", "0").text?.hasPrefix("ERR a reply cannot be kept")
           == true)
-      #expect(try node.get("stock:pen") == 0)
+      #expect(try node.standalone().get("stock:pen") == 0)
     }
   }
 
@@ -139,12 +141,11 @@ private func withShop<Value>(_ configuration: Node.Configuration = .init(port: 0
       func run(_ db: borrowing Writer) -> Bool { true }
     }
     try await withShop { node in
-      for failure in [await failure { try node.run(Other()) }, await failure { try await node.leader.run(Other()) }] {
-        #expect(failure?.code == .unknownCommand)
-        #expect(
-          failure?.message
-            == "TERNTESTS.CUSTOMCOMMANDTESTS.OTHER is not registered: call register(Other.self) on every instance")
-      }
+      let error = await failure { try await node.keyspace.run(Other()) }
+      #expect(error?.code == .unknownCommand)
+      #expect(
+        error?.message
+          == "TERNTESTS.CUSTOMCOMMANDTESTS.OTHER is not registered: call register(Other.self) on every instance")
     }
   }
 
@@ -167,7 +168,7 @@ private func withShop<Value>(_ configuration: Node.Configuration = .init(port: 0
       ([Spaced.self], "use letters, digits and dots"),
     ] as [([any CustomCommand.Type], String)] {
       let node = try Node()
-      for type in types { node.register(type) }
+      for type in types { node.keyspace.register(type) }
       #expect {
         try node.start()
       } throws: { error in
@@ -181,18 +182,18 @@ private func withShop<Value>(_ configuration: Node.Configuration = .init(port: 0
     struct Reenter: CustomCommand {
       @TaskLocal static var box: Box?
       static let name = "SHOP.REENTER"
-      func run(_ db: borrowing Writer) throws -> Int? { try Reenter.box?.node.get("a") }
+      func run(_ db: borrowing Writer) throws -> Int? { try Reenter.box?.node.standalone().get("a") }
     }
     try await withShop { node in
-      node.register(Reenter.self)
+      node.keyspace.register(Reenter.self)
       Reenter.$box.withValue(Box(node)) {
         #expect {
-          try node.run(Reenter())
+          try node.standalone().write { try $0.run(Reenter()) }
         } throws: { error in
           (error as? TernError)?.code == .reentrant
         }
       }
-      let value = try node.get("a", as: Int.self)
+      let value = try node.standalone().get("a", as: Int.self)
       #expect(value == nil)
     }
   }

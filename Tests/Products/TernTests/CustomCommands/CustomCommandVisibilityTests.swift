@@ -9,7 +9,7 @@ import Testing
 @Suite struct CustomCommandVisibilityTests {
   private func start(_ configuration: Node.Configuration = .init(port: 0)) throws -> (Node, TestClient) {
     let node = try Node(configuration: configuration)
-    node.register(Release.self, Take.self, Echo.self, Look.self)
+    node.keyspace.register(Release.self, Take.self, Echo.self, Look.self)
     try node.start()
     return (node, try TestClient(port: try #require(node.port)))
   }
@@ -39,7 +39,7 @@ import Testing
         == Int64(try #require(client.command("COMMAND").elements).count))
   }
 
-  @Test func `users need the right to call it, and to its keys`() throws {
+  @Test func `users need the right to call it, and to its keys`() async throws {
     var configuration = Node.Configuration(port: 0)
     configuration.users = [
       Node.User("one", password: "p", .keys("lock:a*"), .allow(command: "shop.release"), .allow(command: "tern.once")),
@@ -64,7 +64,7 @@ import Testing
     #expect(try client.command("SHOP.LOOK").elements?.first?.text == "all")
     #expect(try client.command("AUTH", "none", "p").text == "OK")
     #expect(try client.command("SHOP.LOOK").text?.hasPrefix("NOPERM") == true)
-    #expect(try node.run(Look())[0] == nil)
+    #expect(try await node.keyspace.run(Look())[0] == nil)
     #expect(try client.command("AUTH", "default", "").text == "OK")
     #expect(
       try client.command("ACL", "DRYRUN", "one", "SHOP.RELEASE", "b", "1").text?.contains("no permissions to access")
@@ -77,10 +77,10 @@ import Testing
     defer { node.stop() }
     let monitor = try TestClient(port: try #require(node.port))
     #expect(try monitor.command("MONITOR").text == "OK")
-    try node.set("stock:pen", 1)
+    try node.standalone().set("stock:pen", 1)
     _ = try client.command("SHOP.TAKE", "pen", "1")
-    #expect(throws: SoldOut.self) { try node.run(Take(item: "pen", count: 2)) }
-    _ = try await node.leader.run(Take(item: "pen", count: 0))
+    await #expect(throws: TernError.self) { try await node.keyspace.run(Take(item: "pen", count: 2)) }
+    _ = try await node.keyspace.run(Take(item: "pen", count: 0))
     let info = try #require(try client.command("INFO", "commandstats").text)
     let line = try #require(info.split(separator: "\r\n").first { $0.hasPrefix("cmdstat_shop.take:") })
     #expect(line.contains("calls=3,") && line.contains("failed_calls=1"))
@@ -109,7 +109,7 @@ import Testing
     let log = Collected()
     let node = try Node(
       configuration: .init(port: 0), logger: Logger(label: "test") { _ in CollectingHandler(collected: log) })
-    node.register(Sleep.self, Look.self)
+    node.keyspace.register(Sleep.self, Look.self)
     try node.start()
     defer { node.stop() }
     let client = try TestClient(port: try #require(node.port))

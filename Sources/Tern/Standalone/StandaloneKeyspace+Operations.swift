@@ -1,0 +1,68 @@
+internal import TernDrivers
+internal import TernEngine
+internal import TernNode
+
+/// Takes and releases the node's lock for the short forms.
+extension StandaloneKeyspace {
+  /// Runs one operation that changes all or nothing, on database 0: no transaction has to be opened for it.
+  ///
+  /// - Parameter isTimed: it sets an expiry.
+  @inlinable
+  func once<Value>(
+    writes: Bool, isTimed: Bool = false, needsMemory: Bool = true, method: StaticString = #function,
+    _ body: (DirectAccess) throws(TernError) -> Value
+  ) throws(TernError) -> Value {
+    let database = try beginOnce(writes: writes, isTimed: isTimed, needsMemory: needsMemory)
+    let value: Value
+    do throws(TernError) {
+      value = try body(database)
+    } catch {
+      endRead()
+      throw error
+    }
+    if writes { try endWrite(method) } else { endRead(method) }
+    return value
+  }
+
+  /// Takes the lock, which `endRead` or `endWrite` releases. If this method throws, the lock is not held.
+  @usableFromInline
+  func beginOnce(writes: Bool, isTimed: Bool, needsMemory: Bool = false) throws(TernError) -> DirectAccess {
+    try checkAlone()
+    if let database = node.host.beginOperation(writes: writes, isTimed: isTimed) { return DirectAccess(database) }
+    return try beginRefusable(writes: writes, needsMemory: needsMemory)
+  }
+
+  /// The slow path of `beginOnce`, for when something is in the way or was a moment ago.
+  @inline(never)
+  private func beginRefusable(writes: Bool, needsMemory: Bool) throws(TernError) -> DirectAccess {
+    try node.check(HostThread.current)
+    do throws(CommandError) {
+      return DirectAccess(try node.host.beginRefusableOperation(writes: writes, needsMemory: needsMemory))
+    } catch {
+      throw error == NodeHost.deadlock ? Node.deadlock : node.refusal(error)
+    }
+  }
+
+  @usableFromInline
+  func endRead() { node.host.endRead() }
+
+  /// - Parameter method: the public one
+  @usableFromInline
+  func endRead(_ method: StaticString) {
+    node.host.endRead()
+    if node.closures.obstacles.isOn { node.closures.obstacles.noteOwnData(method: method) }
+  }
+
+  /// - Parameter method: the public one, for the log
+  @usableFromInline
+  func endWrite(_ method: StaticString) throws(TernError) {
+    let sync = node.host.endOperation()
+    if sync != nil || node.closures.obstacles.isOn { try finish(sync, method) }
+  }
+
+  @inline(never)
+  private func finish(_ sync: WriteWait?, _ method: StaticString) throws(TernError) {
+    if node.closures.obstacles.isOn { node.closures.obstacles.noteOwnData(method: method) }
+    if let sync { try node.finish(sync) }
+  }
+}

@@ -1,0 +1,47 @@
+// The two forms in which a single value is stored: as plain bytes under a name, or by the coder under a `Key`.
+
+extension Bytes {
+  /// These bytes as a `Value`.
+  ///
+  /// - Parameter key: the key that holds them, for the error
+  package func converted<Value: KeyspaceValue>(at key: some KeyspaceBytes) throws(TernError) -> Value {
+    guard let value: Value = self.as(Value.self) else { throw Search.notConvertible(Bytes(key), "\(Value.self)") }
+    return value
+  }
+
+  /// Applies `change` to the plain value in `old`, and leaves the result in `value`. Returns the bytes to store, or nil
+  /// to remove the key.
+  static func updating<Value: KeyspaceValue>(
+    _ old: Bytes?, at key: String, into value: inout Value?, _ change: (inout Value?) throws -> Void
+  ) throws -> Bytes? {
+    value = try old?.converted(at: key)
+    try change(&value)
+    return value.map { Bytes($0) }
+  }
+}
+
+extension Key where Value: Decodable {
+  func value(in bytes: Bytes?, coder: any ValueCoder) throws(TernError) -> Value? {
+    guard let bytes else { return nil }
+    return try coder.value(Value.self, in: bytes, at: name)
+  }
+}
+
+extension Key where Value: Encodable {
+  func bytes(of value: Value?, coder: any ValueCoder) throws(TernError) -> Bytes? {
+    guard let value else { return nil }
+    return try coder.bytes(of: value)
+  }
+}
+
+extension Key where Value: Codable {
+  /// Applies `change` to the encoded value in `old`, and leaves the result in `value`. Returns the bytes to store, or
+  /// nil to remove the key.
+  func updating(
+    _ old: Bytes?, into value: inout Value?, coder: any ValueCoder, _ change: (inout Value?) throws -> Void
+  ) throws -> Bytes? {
+    value = try self.value(in: old, coder: coder)
+    try change(&value)
+    return try value.map { try coder.bytes(of: $0, replacing: old, at: name) }
+  }
+}
