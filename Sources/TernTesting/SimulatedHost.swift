@@ -74,16 +74,16 @@ final class SimulatedHost: Instance {
     }
   }
 
-  func readAtOnce<Value>(database: Int, _ body: (borrowing Reader) throws -> Value) -> Value? {
-    guard let name else { return nil }
-    return try? cluster.stateLock.withLock {
+  func readAtOnce(database: Int, _ body: (borrowing Reader) throws -> Void) -> Bool {
+    guard let name else { return false }
+    let isDone: Bool? = try? cluster.stateLock.withLock {
       let reads: SimulatedReads = try .of(try cluster.running(name), in: cluster)
-      guard CommandRead.mayUse(reads.context.board, checksSlots: checksSlots) else { return nil }
+      guard CommandRead.mayUse(reads.context.board, checksSlots: checksSlots) else { return false }
       try cluster.countRead()
-      var value: Value?
       var call: ReadCall = reads.begin(.leader, within: defaultTimeLimit, ReadTarget(database: database))
-      return try reads.finishAtOnce(&call) { value = .some(try body($0)) } ? value : nil
+      return try reads.finishAtOnce(&call, body)
     }
+    return isDone ?? false
   }
 
   // MARK: reading on the leader

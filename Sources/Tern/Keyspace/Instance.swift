@@ -46,8 +46,9 @@ package protocol Instance: AnyObject, CommitHost {
     database: Int, within limit: Duration, _ body: (borrowing Reader) throws -> Value
   ) async throws -> Value?
 
-  /// Like `readHere`, but it also returns nil if the read would have to wait at all, or if `body` throws.
-  func readAtOnce<Value>(database: Int, _ body: (borrowing Reader) throws -> Value) -> Value?
+  /// A linearizable read that never waits. Returns false if it would have to, or if `body` throws. The caller must then
+  /// ignore what `body` has read.
+  func readAtOnce(database: Int, _ body: (borrowing Reader) throws -> Void) -> Bool
 
   // MARK: reading on the leader
 

@@ -197,13 +197,10 @@ extension TernKeyspace {
   /// Deliberately not `nonsending`, so that a loop which polls a key lets the other tasks of its actor run.
   private func string(at key: some KeyspaceBytes & Sendable, from site: CallSite) async throws -> Bytes? {
     let began: Int = CallSiteHandle.now
-    var answer: Bytes??
-    if consistency == .leader, node?.successor.cluster == nil, let instance {
-      answer = instance.readAtOnce(database: database) { db -> Bytes? in try db._string(at: key, as: Bytes.self) }
-    }
-    guard case .some(let found) = answer else {
-      return try await run(.bytes(at: key), fileID: site.file, line: site.line)
-    }
+    var found: Bytes?
+    guard case .leader = consistency, node?.successor.cluster == nil, let instance,
+      instance.readAtOnce(database: database, { db in found = try db._string(at: key, as: Bytes.self) })
+    else { return try await run(.bytes(at: key), fileID: site.file, line: site.line) }
     let callSite: CallSiteHandle? = callSite(at: site, named: "GET")
     callSite?.add(1, to: .calls)
     // The row is valid only while the node is alive.

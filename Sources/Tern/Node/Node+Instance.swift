@@ -75,12 +75,10 @@ extension Node: Instance {
     return call.hasDeclined ? nil : value
   }
 
-  package func readAtOnce<Value>(database: Int, _ body: (borrowing Reader) throws -> Value) -> Value? {
-    guard host.isServing, CommandRead.mayUse(reads.context.board, checksSlots: checksSlots) else { return nil }
-    var value: Value?
+  package func readAtOnce(database: Int, _ body: (borrowing Reader) throws -> Void) -> Bool {
+    guard host.isServing, CommandRead.mayUse(reads.context.board, checksSlots: checksSlots) else { return false }
     var call: ReadCall = reads.begin(.leader, within: nil, target: ReadTarget(database: database))
-    let isDone: Bool? = try? reads.finishAtOnce(&call) { value = .some(try body($0)) }
-    return isDone == true ? value : nil
+    return (try? reads.finishAtOnce(&call, body)) ?? false
   }
 
   // MARK: reading on the leader

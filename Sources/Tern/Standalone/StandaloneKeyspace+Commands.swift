@@ -6,8 +6,8 @@ extension StandaloneKeyspace: KeyspaceWriting {
   /// Runs an encoded command on database 0, outside any closure, and returns its reply.
   public func execute(_ request: KeyspaceRequest) throws(TernError) -> Reply {
     try checkAlone()
-    let writes: Bool = request.withViews { node.host.writes($0) }
-    if node.closures.obstacles.isOn { node.closures.obstacles.noteOwnData(request) }
+    let writes: Bool = request.withViews { host.writes($0) }
+    if obstacles.isOn { obstacles.noteOwnData(request) }
     let reply: Reply
     do throws(TernError) {
       if node.closures.slotCheck == .off {

@@ -69,7 +69,7 @@ extension StandaloneKeyspace {
 
   @_documentation(visibility: internal)
   public func _updateString(at key: Bytes, _ change: (Bytes?) throws -> Bytes?) throws {
-    if node.closures.obstacles.isOn { node.closures.obstacles.noteOwnData(method: "update") }
+    if obstacles.isOn { obstacles.noteOwnData(method: "update") }
     try write { db in try db._updateString(at: key, change) }
   }
 
@@ -261,7 +261,7 @@ extension StandaloneKeyspace {
   /// The number of keys in database 0, including expired keys that have not been removed yet. See ``Reader/count``.
   public var count: Int {
     get throws {
-      if node.closures.obstacles.isOn { node.closures.obstacles.noteOwnData(method: "count") }
+      if obstacles.isOn { obstacles.noteOwnData(method: "count") }
       return try read { $0.count }
     }
   }

@@ -28,7 +28,7 @@ extension StandaloneKeyspace {
   @usableFromInline
   func beginOnce(writes: Bool, isTimed: Bool, needsMemory: Bool = false) throws(TernError) -> DirectAccess {
     try checkAlone()
-    if let database = node.host.beginOperation(writes: writes, isTimed: isTimed) { return DirectAccess(database) }
+    if let database = host.beginOperation(writes: writes, isTimed: isTimed) { return DirectAccess(database) }
     return try beginRefusable(writes: writes, needsMemory: needsMemory)
   }
 
@@ -37,32 +37,32 @@ extension StandaloneKeyspace {
   private func beginRefusable(writes: Bool, needsMemory: Bool) throws(TernError) -> DirectAccess {
     try node.check(HostThread.current)
     do throws(CommandError) {
-      return DirectAccess(try node.host.beginRefusableOperation(writes: writes, needsMemory: needsMemory))
+      return DirectAccess(try host.beginRefusableOperation(writes: writes, needsMemory: needsMemory))
     } catch {
       throw error == NodeHost.deadlock ? Node.deadlock : node.refusal(error)
     }
   }
 
   @usableFromInline
-  func endRead() { node.host.endRead() }
+  func endRead() { host.endRead() }
 
   /// - Parameter method: the public one
   @usableFromInline
   func endRead(_ method: StaticString) {
-    node.host.endRead()
-    if node.closures.obstacles.isOn { node.closures.obstacles.noteOwnData(method: method) }
+    host.endRead()
+    if obstacles.isOn { obstacles.noteOwnData(method: method) }
   }
 
   /// - Parameter method: the public one, for the log
   @usableFromInline
   func endWrite(_ method: StaticString) throws(TernError) {
-    let sync = node.host.endOperation()
-    if sync != nil || node.closures.obstacles.isOn { try finish(sync, method) }
+    let sync = host.endOperation()
+    if sync != nil || obstacles.isOn { try finish(sync, method) }
   }
 
   @inline(never)
   private func finish(_ sync: WriteWait?, _ method: StaticString) throws(TernError) {
-    if node.closures.obstacles.isOn { node.closures.obstacles.noteOwnData(method: method) }
+    if obstacles.isOn { obstacles.noteOwnData(method: method) }
     if let sync { try node.finish(sync) }
   }
 }

@@ -51,9 +51,9 @@ extension StandaloneKeyspace {
     locked: (DirectAccess) throws(TernError) -> Value
   ) throws(TernError) -> Value {
     try checkAlone()
-    if node.closures.obstacles.isOn { node.closures.obstacles.noteOwnData(method: method) }
+    if obstacles.isOn { obstacles.noteOwnData(method: method) }
     let database: DirectAccess
-    switch node.host.beginRead(key, type) {
+    switch host.beginRead(key, type) {
     case .shared(let read)?:
       defer { read.end() }
       return shared(read.entry)

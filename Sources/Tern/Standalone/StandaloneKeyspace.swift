@@ -22,11 +22,16 @@ internal import TernNode
 /// faster.
 public struct StandaloneKeyspace: Sendable {
   let node: Node
+  /// The node's own. Reaching them through `node` would count references in each call, a tenth of its time.
+  let host: NodeHost
+  let obstacles: ObstacleNotes
   /// What calls check to find out that the node is no longer alone.
   private let ties: ClusterTies
 
   init(_ node: Node, ties: ClusterTies) {
     self.node = node
+    host = node.host
+    obstacles = node.closures.obstacles
     self.ties = ties
   }
 
@@ -34,17 +39,16 @@ public struct StandaloneKeyspace: Sendable {
   public var coder: any ValueCoder { node.coder }
 
   @inline(__always)
-  func checkAlone() throws(TernError) {
-    if let tie: ClusterTies.Tie = ties.current { throw Self.refusal(because: tie) }
-  }
+  func checkAlone() throws(TernError) { if !ties.isAlone { throw refusal() } }
 
   @inline(never)
-  private static func refusal(because tie: ClusterTies.Tie) -> TernError {
+  private func refusal() -> TernError {
     let reason: String =
-      switch tie {
-      case .member: "is a member of a cluster"
-      case .replica: "is a replica"
-      case .sentinels: "is watched by sentinels"
+      switch ties.current {
+      case .member?: "is a member of a cluster"
+      case .sentinels?: "is watched by sentinels"
+      // Only a replica's tie can have ended since the check.
+      case .replica?, nil: "is a replica"
       }
     return TernError(.refused, "this node \(reason), so synchronous calls could be wrong: use node.keyspace")
   }

@@ -19,8 +19,9 @@ package final class ClusterTies: Sendable {
   /// The raw value of the tie, or 0.
   private let state: Atomic<UInt8> = Atomic(0)
 
-  /// nil if the node runs alone.
   @inline(__always)
+  package var isAlone: Bool { state.load(ordering: .relaxed) == 0 }
+  /// nil if the node runs alone.
   package var current: Tie? { Tie(rawValue: state.load(ordering: .relaxed)) }
 
   /// Called under the node's lock, at each tick and after a change of the role.
