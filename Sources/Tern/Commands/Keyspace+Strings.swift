@@ -114,7 +114,7 @@ extension KeyspaceWriting where Self: ~Copyable {
 extension KeyspaceReading where Self: ~Copyable {
   /// Returns the decoded value at the key with this name, or nil if the key does not exist.
   public func get<Value: Decodable>(_ key: String, as type: Value.Type = Value.self) throws(TernError) -> Value? {
-    try get(Key<Value>(key))
+    try get(Key<Value>(plainName: key))
   }
 }
 
@@ -123,19 +123,19 @@ extension KeyspaceWriting where Self: ~Copyable {
   public func set<Value: Encodable>(
     _ key: String, _ value: Value?, expiresIn lifetime: Duration? = nil
   ) throws(TernError) {
-    try set(Key<Value>(key), value, expiresIn: lifetime)
+    try set(Key<Value>(plainName: key), value, expiresIn: lifetime)
   }
 
   /// Returns the decoded value at the key with this name, and makes the key expire after `lifetime`.
   public func get<Value: Decodable>(
     _ key: String, as type: Value.Type = Value.self, expiresIn lifetime: Duration
   ) throws(TernError) -> Value? {
-    try get(Key<Value>(key), expiresIn: lifetime)
+    try get(Key<Value>(plainName: key), expiresIn: lifetime)
   }
 
   /// Reads, changes and writes the encoded value at the key with this name, in one step.
   @discardableResult
   public func update<Value: Codable>(_ key: String, _ change: (inout Value?) throws -> Void) throws -> Value? {
-    try update(Key<Value>(key), change)
+    try update(Key<Value>(plainName: key), change)
   }
 }

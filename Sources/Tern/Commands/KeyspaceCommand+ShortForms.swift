@@ -66,21 +66,21 @@ extension KeyspaceCommand {
   public static func get<Content: Decodable & SendableMetatype>(
     _ key: String, as type: Content.Type = Content.self
   ) -> Self where Value == Content? {
-    get(Key<Content>(key))
+    get(Key<Content>(plainName: key))
   }
 
   /// Gets the decoded value at the key with this name, and makes the key expire after `lifetime`.
   public static func get<Content: Decodable & SendableMetatype>(
     _ key: String, as type: Content.Type = Content.self, expiresIn lifetime: Duration
   ) -> Self where Value == Content? {
-    get(Key<Content>(key), expiresIn: lifetime)
+    get(Key<Content>(plainName: key), expiresIn: lifetime)
   }
 
   /// Sets the key with this name to the encoded `value`, for a type that has no plain bytes.
   public static func set<Content: Encodable & Sendable>(
     _ key: String, _ value: Content?, expiresIn lifetime: Duration? = nil
   ) -> Self where Value == Void {
-    set(Key<Content>(key), value, expiresIn: lifetime)
+    set(Key<Content>(plainName: key), value, expiresIn: lifetime)
   }
 
   /// Adds `amount` to the integer at `key`, which is 0 if the key is missing. The result is the sum.

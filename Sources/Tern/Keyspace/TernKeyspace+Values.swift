@@ -239,7 +239,7 @@ extension TernKeyspace {
   public nonisolated(nonsending) func get<Value: Decodable>(
     _ key: String, as type: Value.Type = Value.self, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Value? {
-    try await get(Key<Value>(key), fileID: fileID, line: line)
+    try await get(Key<Value>(plainName: key), fileID: fileID, line: line)
   }
 
   /// The decoded value at the key with this name. The call also sets the key to expire after `lifetime`.
@@ -247,7 +247,7 @@ extension TernKeyspace {
     _ key: String, as type: Value.Type = Value.self, expiresIn lifetime: Duration, fileID: StaticString = #fileID,
     line: UInt = #line
   ) async throws -> Value? {
-    try await get(Key<Value>(key), expiresIn: lifetime, fileID: fileID, line: line)
+    try await get(Key<Value>(plainName: key), expiresIn: lifetime, fileID: fileID, line: line)
   }
 
   /// Sets the key with this name to the encoded `value`, or removes it for nil.
@@ -255,7 +255,7 @@ extension TernKeyspace {
     _ key: String, _ value: Value?, expiresIn lifetime: Duration? = nil, fileID: StaticString = #fileID,
     line: UInt = #line
   ) async throws {
-    try await set(Key<Value>(key), value, expiresIn: lifetime, fileID: fileID, line: line)
+    try await set(Key<Value>(plainName: key), value, expiresIn: lifetime, fileID: fileID, line: line)
   }
 
   /// Reads, changes and writes the encoded value at the key with this name. `change` may run again, so it must have no
@@ -264,6 +264,6 @@ extension TernKeyspace {
   public nonisolated(nonsending) func update<Value: Codable>(
     _ key: String, fileID: StaticString = #fileID, line: UInt = #line, _ change: (inout Value?) throws -> Void
   ) async throws -> Value? {
-    try await update(Key<Value>(key), fileID: fileID, line: line, change)
+    try await update(Key<Value>(plainName: key), fileID: fileID, line: line, change)
   }
 }

@@ -6,6 +6,14 @@
 public struct Key<Value>: Hashable, Sendable, KeyspaceBytes, ExpressibleByStringInterpolation, CustomStringConvertible {
   /// The key's bytes.
   public var name: Bytes
+  /// The program has passed a `String`, so a value that has plain bytes is stored as those. In generic code, the
+  /// compiler cannot tell whether it has.
+  var isPlainName: Bool = false
+
+  init(plainName: String) {
+    name = Bytes(plainName)
+    isPlainName = true
+  }
 
   /// Creates a key whose name is the bytes of `name`.
   @inlinable

@@ -23,14 +23,26 @@ extension Bytes {
 extension Key where Value: Decodable {
   func value(in bytes: Bytes?, coder: any ValueCoder) throws(TernError) -> Value? {
     guard let bytes else { return nil }
-    return try coder.value(Value.self, in: bytes, at: name)
+    guard isPlainName, let plain = Value.self as? any KeyspaceValue.Type else {
+      return try coder.value(Value.self, in: bytes, at: name)
+    }
+    guard let value: Value = bytes.array.withUnsafeBytes({ plain.init(keyspaceBytes: $0) }) as? Value else {
+      throw Search.notConvertible(name, "\(Value.self)")
+    }
+    return value
   }
 }
 
 extension Key where Value: Encodable {
   func bytes(of value: Value?, coder: any ValueCoder) throws(TernError) -> Bytes? {
     guard let value else { return nil }
+    if let plain: Bytes = plainBytes(of: value) { return plain }
     return try coder.bytes(of: value)
+  }
+
+  fileprivate func plainBytes(of value: Value) -> Bytes? {
+    guard isPlainName, Value.self is any KeyspaceValue.Type, let plain = value as? any KeyspaceValue else { return nil }
+    return plain.withKeyspaceBytes { Bytes(keyspaceBytes: $0) }
   }
 }
 
@@ -42,6 +54,6 @@ extension Key where Value: Codable {
   ) throws -> Bytes? {
     value = try self.value(in: old, coder: coder)
     try change(&value)
-    return try value.map { try coder.bytes(of: $0, replacing: old, at: name) }
+    return try value.map { try plainBytes(of: $0) ?? coder.bytes(of: $0, replacing: old, at: name) }
   }
 }

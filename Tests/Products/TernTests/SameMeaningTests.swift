@@ -252,6 +252,20 @@ import Testing
     #expect(results == ["Int: 2", yes, "Int: 1", yes, "Bool: false", yes, "Lifetime: unlimited", yes, yes])
   }
 
+  private func useGenerically<Value: Codable & Sendable & Equatable>(_ value: Value, at name: String) async throws {
+    try await store.set(name, value)
+    try await store.update(name) { (stored: inout Value?) in #expect(stored == value) }
+    #expect(try await store.get(name, as: Value.self) == value)
+    #expect(try await store.read { db in try db.get(name, as: Value.self) } == value)
+  }
+
+  @Test func `generic code stores the same bytes`() async throws {
+    try await useGenerically("Ada", at: "text")
+    try await useGenerically(data, at: "data")
+    try await useGenerically([1, 2], at: "list")
+    for name in ["text", "data", "list"] { #expect(try await bytes(at: name) == Self.stored[name] ?? nil) }
+  }
+
   @Test func `a UUID that was stored as JSON is read under a plain name, too`() async throws {
     try await store.set(idKey, Self.id)
     #expect(try await store.get("key:id", as: UUID.self) == Self.id)
