@@ -53,7 +53,10 @@ extension TernKeyspace {
       let watch: HostWatch = start.watch
       defer { node.host.soon { $0.engine.watches.end(watch) } }
       let plan: Plan
-      do { plan = try await compute(start.snapshot) } catch {
+      do {
+        plan = try await compute(start.snapshot)
+        try start.snapshot.checkReadsWereComplete()
+      } catch {
         guard !Task.isCancelled else { throw error }
         // The error counts if the keys are still the same when this instance has caught up, and that state is
         // committed.

@@ -20,9 +20,9 @@ internal import TernNode
 /// `get`, `withBytes`, `exists`, `hget`, `zscore` and `contains` run in parallel, as long as writes and requests of
 /// clients are rare and the eviction policy is not LFU. Writes run one at a time, so more threads do not make them
 /// faster.
-public struct StandaloneKeyspace: Sendable {
+public final class StandaloneKeyspace: Sendable {
   let node: Node
-  /// The node's own. Reaching them through `node` would count references in each call, a tenth of its time.
+  /// The node's own, which saves each call an indirection.
   let host: NodeHost
   let obstacles: ObstacleNotes
   /// What calls check to find out that the node is no longer alone.

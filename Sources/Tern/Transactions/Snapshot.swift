@@ -28,6 +28,8 @@ public final class Snapshot: Sendable {
   private let holder = Atomic<UInt>(0)
   /// Guarded by `lock`. Created when the first command reads.
   private nonisolated(unsafe) var view: Engine?
+  /// Guarded by `lock`. The first error that has discarded a read, such as that of an incomplete index.
+  private nonisolated(unsafe) var discardReason: (any Error)?
 
   init(_ owner: any SnapshotOwner, _ source: TernEngine.Snapshot, _ context: SnapshotContext) {
     self.owner = owner
@@ -64,7 +66,16 @@ public final class Snapshot: Sendable {
     let reader = try Reader(engine, database, coder: owner.coder)
     engine.beginHostTransaction(isUndoable: false)
     defer { engine.commitHostTransaction() }
-    return try ClosureRun(engine).perform { try body(reader) }
+    let run = ClosureRun(engine)
+    return try run.perform {
+      defer { discardReason = discardReason ?? run.discardReason }
+      return try body(reader)
+    }
+  }
+
+  /// Throws if a read has met incomplete data or a limit, even if its caller has caught that error.
+  func checkReadsWereComplete() throws {
+    if let reason: any Error = lock.withLock({ _ in discardReason }) { throw reason }
   }
 
   private func viewUnderLock() -> Engine {

@@ -23,26 +23,19 @@ extension Bytes {
 extension Key where Value: Decodable {
   func value(in bytes: Bytes?, coder: any ValueCoder) throws(TernError) -> Value? {
     guard let bytes else { return nil }
-    guard isPlainName, let plain = Value.self as? any KeyspaceValue.Type else {
-      return try coder.value(Value.self, in: bytes, at: name)
-    }
-    guard let value: Value = bytes.array.withUnsafeBytes({ plain.init(keyspaceBytes: $0) }) as? Value else {
-      throw Search.notConvertible(name, "\(Value.self)")
-    }
+    guard let plainType else { return try coder.value(Value.self, in: bytes, at: name) }
+    guard let plain: any KeyspaceValue = bytes.array.withUnsafeBytes({ plainType.init(keyspaceBytes: $0) }),
+      let value: Value = plain as? Value
+    else { throw Search.notConvertible(name, "\(Value.self)") }
     return value
   }
 }
 
 extension Key where Value: Encodable {
   func bytes(of value: Value?, coder: any ValueCoder) throws(TernError) -> Bytes? {
-    guard let value else { return nil }
+    guard let value, !removesKey(value) else { return nil }
     if let plain: Bytes = plainBytes(of: value) { return plain }
     return try coder.bytes(of: value)
-  }
-
-  fileprivate func plainBytes(of value: Value) -> Bytes? {
-    guard isPlainName, Value.self is any KeyspaceValue.Type, let plain = value as? any KeyspaceValue else { return nil }
-    return plain.withKeyspaceBytes { Bytes(keyspaceBytes: $0) }
   }
 }
 
@@ -54,6 +47,36 @@ extension Key where Value: Codable {
   ) throws -> Bytes? {
     value = try self.value(in: old, coder: coder)
     try change(&value)
-    return try value.map { try plainBytes(of: $0) ?? coder.bytes(of: $0, replacing: old, at: name) }
+    guard let value, !removesKey(value) else { return nil }
+    return try plainBytes(of: value) ?? coder.bytes(of: value, replacing: old, at: name)
   }
+}
+
+/// Under a name, generic code must store what the overloads for plain bytes store, also if its `Value` is optional.
+extension Key {
+  /// The type whose plain bytes are stored, or nil if the coder is used.
+  fileprivate var plainType: (any KeyspaceValue.Type)? {
+    guard isPlainName else { return nil }
+    let stored: Any.Type = (Value.self as? any AnyOptional.Type)?.wrappedType ?? Value.self
+    return stored as? any KeyspaceValue.Type
+  }
+
+  fileprivate func plainBytes(of value: Value) -> Bytes? {
+    guard plainType != nil, let plain = value as? any KeyspaceValue else { return nil }
+    return plain.withKeyspaceBytes { Bytes(keyspaceBytes: $0) }
+  }
+
+  fileprivate func removesKey(_ value: Value) -> Bool {
+    isPlainName && Value.self is any AnyOptional.Type && (value as? any AnyOptional)?.isNil == true
+  }
+}
+
+private protocol AnyOptional {
+  static var wrappedType: Any.Type { get }
+  var isNil: Bool { get }
+}
+
+extension Optional: AnyOptional {
+  fileprivate static var wrappedType: Any.Type { Wrapped.self }
+  fileprivate var isNil: Bool { self == nil }
 }

@@ -259,11 +259,20 @@ import Testing
     #expect(try await store.read { db in try db.get(name, as: Value.self) } == value)
   }
 
+  private func setGenerically(_ value: some Encodable, at name: String) async throws {
+    try await store.set(name, value)
+  }
+
   @Test func `generic code stores the same bytes`() async throws {
     try await useGenerically("Ada", at: "text")
     try await useGenerically(data, at: "data")
     try await useGenerically([1, 2], at: "list")
-    for name in ["text", "data", "list"] { #expect(try await bytes(at: name) == Self.stored[name] ?? nil) }
+    try await useGenerically(name, at: "optional")
+    try await store.set("nobody", "old")
+    try await setGenerically(nobody, at: "nobody")
+    for name in ["text", "data", "list", "optional", "nobody"] {
+      #expect(try await bytes(at: name) == Self.stored[name] ?? nil)
+    }
   }
 
   @Test func `a UUID that was stored as JSON is read under a plain name, too`() async throws {

@@ -182,7 +182,7 @@ enum QuorumCommands {
   // MARK: parts
 
   static let asynchronous = CommandError(
-    "ERR this node's tern-durability is async: it takes no part in elections by fence")
+    "ERR this node is not a member of a cluster, or its tern-durability is async")
 
   /// Runs the command after the current batch: see `QuorumRequests.commands`.
   static func enqueue(

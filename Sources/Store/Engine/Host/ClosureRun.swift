@@ -30,6 +30,9 @@ package struct ClosureRun {
     return reason
   }
 
+  /// The error with which the current run will end, if it has been discarded.
+  package var discardReason: (any Error)? { engine.hostTransaction.discardReason }
+
   /// Reverts `discard`. Only for Tern's own closures, which catch the error to wait for an index in their own way.
   package func keep() { engine.hostTransaction.discardReason = nil }
 }

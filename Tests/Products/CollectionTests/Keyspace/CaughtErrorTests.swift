@@ -165,6 +165,26 @@ extension TernKeyspace {
     }
   }
 
+  @Test func `an optimistic transaction never writes a plan from an incomplete index`() async throws {
+    let node = try runningNode()
+    defer { node.stop() }
+    let store = node.keyspace
+    try await store.fillSeats()
+    _ = store.records(Seat.self)
+    // The node may have finished the index before the snapshot.
+    do {
+      try await store.optimistic(watching: ["sold"]) { snapshot in
+        (try? snapshot.read { try $0.count(of: Seat.where(\.show == 7)) }) ?? 0
+      } write: { db, count in
+        try db.set("sold", count)
+      }
+      #expect(try await store.get("sold", as: Int.self) == 30)
+    } catch let error as TernError {
+      #expect(error.code == .loading)
+      #expect(try await !store.exists("sold"))
+    }
+  }
+
   @Test(arguments: [true, false]) func `a run that has met the memory limit fails`(isLeader: Bool) async throws {
     let cluster = SimulatedCluster(seed: 1, instances: 3)
     let instance = try #require(cluster.instances.first { $0.isLeader == isLeader })
