@@ -68,7 +68,7 @@ let package = Package(
       name: "tern-server",
       dependencies: [
         "TernBackup", "TernDocuments", "TernDrivers", "TernEngine", "TernFormats", "TernNode", "TernQueryEngine",
-        "TernSentinel", "TernTLS", "TernWeb",
+        "TernTLS", "TernWeb",
       ]),
 
     // The keyspace of one node
@@ -172,6 +172,9 @@ package.targets += [
   .executableTarget(
     name: "SampleNode", dependencies: ["Tern", .logging, .serviceLifecycle, .unixSignals], path: "Samples/SampleNode",
     packageAccess: false),
+  .executableTarget(
+    name: "SampleSentinel", dependencies: ["Tern", "TernConsole", .logging, .serviceLifecycle, .unixSignals],
+    path: "Samples/SampleSentinel", packageAccess: false),
   .executableTarget(
     name: "Counter",
     dependencies: ["SampleSupport", "TernWire", .argumentParser, .unixSignals],
@@ -285,7 +288,7 @@ package.targets += [
     name: "SimulationTests",
     dependencies: [
       "SimulationTrials", "TernBackup", "TernEngine", "TernFormats", "TernNode", "TernQuorum", "TernReplication",
-      "TernSimulation", "TestSupport",
+      "TernSentinel", "TernSimulation", "TestSupport",
     ],
     path: "Tests/Runtime/SimulationTests"),
   .testTarget(
@@ -304,7 +307,7 @@ package.targets += [
     dependencies: [
       "Tern", "TernDataTypes", "TernDrivers", "TernEngine", "TernNode", "TernTesting", "TestSupport", "VirtualClock",
       .configuration, .inMemoryTracing, .instrumentation, .logging, .metrics, .metricsTestKit, .serviceLifecycle,
-      .tracing,
+      .tracing, .unixSignals,
     ],
     path: "Tests/Products/TernTests"),
   .testTarget(

@@ -2,7 +2,6 @@ import TernDrivers
 import TernEngine
 import TernFormats
 import TernNode
-import TernSentinel
 import TernTLS
 import TernWeb
 
@@ -111,30 +110,20 @@ final class ServerRun: @unchecked Sendable {
   func runSentinel() -> Never {
     refuse(configuration.unkeptGuard(withCommands: SentinelHost.customCommands))
     let options = prepare()
-    let state = SentinelStateFile(configuration, configurationFile: configurationFile)
-    var sentinel = SentinelConfiguration()
-    do throws(SentinelConfigurationError) {
-      sentinel = try SentinelConfiguration(
-        lines: launch.sentinelLines.map { .init(number: $0.number, arguments: $0.arguments) },
-        isExecutable: { SentinelHost.isExecutable($0) })
+    let plan: SentinelPlan
+    do throws(ConfigurationError) {
+      plan = try SentinelPlan(lines: launch.sentinelLines, product: environment.product)
     } catch {
-      let line = launch.sentinelLines.first { $0.number == error.lineNumber }
-      let errorLine = line.map {
-        ConfigurationError.Line(number: $0.number, text: $0.text, includedFrom: $0.includedFrom)
-      }
-      ProcessLog.write(
-        ConfigurationError(.fatal(line: errorLine, reason: error.reason), product: environment.product).description,
-        to: Descriptor.standardError)
+      ProcessLog.write(error.description, to: Descriptor.standardError)
       CurrentProcess.exit(1)
     }
+    let host: SentinelHost
     do throws(StartError) {
-      try state.restore(into: &sentinel)
-      try state.restoreUsers(into: &configuration, environment: environment)
+      host = try plan.makeHost(configuration: configuration, file: configurationFile, options: options) {
+        [self] in end($0)
+      }
     } catch {
       fail("\(error)")
-    }
-    let host = SentinelHost(configuration: configuration, sentinel: sentinel, state: state, options: options) {
-      [self] in end($0)
     }
     self.host = host.node
     sentinelHost = host

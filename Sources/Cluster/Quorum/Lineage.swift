@@ -72,6 +72,8 @@ package struct Lineage: Hashable, Sendable {
   package var firstEpoch: UInt64 { starts.first?.historyEpoch ?? 0 }
   /// Where the oldest listed leadership began.
   package var firstOffset: Int64 { starts.first?.offset ?? 0 }
+  /// Where the newest leadership began.
+  package var lastOffset: Int64 { starts.last?.offset ?? 0 }
 
   package mutating func removeEpochs(after epoch: UInt64) { starts.removeAll { $0.historyEpoch > epoch } }
 

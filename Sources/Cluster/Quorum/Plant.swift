@@ -101,6 +101,27 @@ package enum Plant: UInt64, CaseIterable, Sendable {
   case commitSkipsHolders, forgetsStandBy, tellsStoredOffset
   case holderIgnoresChanges, holderShowsUncommitted, overlooksRemovedKeys
   case closedLinkEndsLease, leaderVotesAtOnce, restartVotesAtOnce, handsOverWithoutRecall
+
+  // Groups that sentinels watch (rules 24 to 30).
+
+  /// A primary that cannot commit removes its replicas without asking the sentinels.
+  case goesOnAloneUnasked
+  /// The sentinels' record does not say that an epoch began alone.
+  case forgetsAloneEpoch
+  /// A log from before an epoch that began alone can win.
+  case ignoresFloor
+  /// The answer of any former primary counts like that of the latest one.
+  case anyPrimarySuffices
+  /// The members change by a single log entry.
+  case changesInOneStep
+  /// One trusted member decides an election.
+  case oneAnswerSuffices
+  /// A restarted primary leads alone, although it had replicas.
+  case resumesWithMembers
+  /// An election relies on the record although most sentinels have lost theirs.
+  case trustsForgetfulSentinels
+  /// Two replicas commit a write that is not on the primary's disk yet.
+  case commitsWithoutPrimary
 }
 
 /// The planted bugs of a member, a coordinator or a sentinel. They have an effect only in builds with

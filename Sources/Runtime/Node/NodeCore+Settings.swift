@@ -26,6 +26,7 @@ extension NodeCore {
     var machine = configuration.upstreamConfiguration(port: process.ports.link(configuration))
     machine.modules = modules.all.map(\.name)
     machine.isMember = quorum != nil
+    machine.offersToJoin = mayJoin && configuration.mayFollowAsMember
     machine.usersDigest = users?.digest
     machine.acknowledgesAtOnce = quorum != nil
     return machine
@@ -91,8 +92,11 @@ extension NodeCore {
       isReplica && safeStart.reclaim == nil && (configuration.replicaReadOnly || quorum != nil)
     set(.readOnlyReplica, followsReadOnly || configuration.backup.restoresReadOnly)
     set(.localWrites, isReplica && !gates.contains(.readOnlyReplica))
-    set(.notLeader, isReplica && offersQuorum && quorum?.plants.has(.servesWithoutLeading) == false)
-    if gates.contains(.notLeader) { quorum?.updateNotLeaderText(leader: upstream.primary, absence: leaderAbsence) }
+    let follows: Bool = isReplica && offersQuorum && quorum?.plants.has(.servesWithoutLeading) == false
+    // As in Redis, a watched replica answers reads from its own data.
+    let servesAsReplica: Bool = isWatchedMember && !watch.isFormerPrimary && !data.lacksData
+    set(.notLeader, follows && !servesAsReplica)
+    if follows { quorum?.updateNotLeaderText(leader: upstream.primary, absence: leaderAbsence) }
     relay?.follower.updateDeferralRules()
     set(.noLease, offersQuorum && lacksLease(steadyTime - (quorum?.grace(at: steadyTime) ?? 0)))
     set(.emptyStart, safeStart.reason != nil && !isReplica && configuration.ternSafeStart || safeStart.reclaim != nil)

@@ -100,6 +100,7 @@ extension NodeCore {
       advanceChecks()
     }
     ties.update(from: self)
+    tickWatch()
     advanceComparison()
     advanceRejoining()
     if let quorum { syncs.rejoining.checkpoints.tick(self, quorum) }

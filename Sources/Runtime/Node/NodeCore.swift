@@ -39,8 +39,9 @@ package final class NodeCore {
   /// The live stream from the primary.
   var stream = PrimaryStream()
   package internal(set) var syncs = IncomingSyncs()
-  /// Only with `tern-durability quorum`.
+  /// Only with `tern-durability quorum`, or in a group that sentinels watch.
   @exclusivity(unchecked) package internal(set) var quorum: QuorumNode?
+  let watch: SentinelWatch
   var coordination: Coordination? { quorum?.coordination }
   package var relay: Relay? { quorum?.relay }
   var users: SharedUsers? { engine.access.authority.map { unsafeDowncast($0, to: SharedUsers.self) } }
@@ -128,6 +129,7 @@ package final class NodeCore {
     (persistence, holding) = (PersistenceState(engine, effects, now: now), Holding(replicas))
     (reads, modulePeers) = (PendingReads(engine, effects), ModulePeers(modules.all, engine, effects))
     clientLimit = ClientLimit(engine, effects)
+    watch = SentinelWatch(engine, effects)
     engine.delegate = self
     engine.table.isOpen = configuration.isEmbedded
     engine.effects.marksRemovals = true
@@ -198,7 +200,8 @@ package final class NodeCore {
     }
     let session = engine.openSession(address: address, localAddress: localAddress)
     session.isUnixSocket = isUnixSocket
-    if quorum != nil { session.deferral = Deferral() }
+    // A watched replica answers its clients as Redis does, so none of their commands waits for the leader.
+    if quorum != nil, !isWatchedMember { session.deferral = Deferral() }
     if let certificate { logIn(session, with: certificate) }
     if isSurplus { clientLimit.admitAsSurplus(session) }
     return .success(session)

@@ -181,7 +181,7 @@ package struct Configuration: Sendable {
     get { discovers ? .quorum : statedDurability }
     set { statedDurability = newValue }
   }
-  var statedDurability: DurabilityMode = .async
+  var statedDurability: DurabilityMode = .auto
   package var membership: MembershipSettings = MembershipSettings()
   package var ternSentinelState = SentinelStateLocation.auto
   /// The number of replicas that receive an RDB at the same time. Others wait.
@@ -326,8 +326,8 @@ package enum MaxmemoryPolicy: String, CaseIterable, Sendable {
   case noeviction
 }
 
-/// The meaning of an acknowledgement.
-package enum DurabilityMode: String, CaseIterable, Sendable { case async, quorum }
+/// The meaning of an acknowledgement. `auto` is a quorum while Tern's sentinels watch the node, and otherwise `async`.
+package enum DurabilityMode: String, CaseIterable, Sendable { case auto, async, quorum }
 
 /// Where a sentinel keeps its state: in its configuration file, or in a separate one. `auto` chooses the former if
 /// there is one and it is writable.

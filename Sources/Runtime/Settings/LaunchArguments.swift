@@ -114,9 +114,8 @@ package struct LaunchArguments: Sendable {
   /// line numbers.
   private init(_ options: [String], mode: Mode, _ environment: ConfigurationEnvironment) throws(ConfigurationError) {
     let isSentinel: Bool = mode == .sentinel
-    var defaults = Configuration()
-    if isSentinel { defaults.port = 26379 }
-    if isSentinel || environment.isContainerImage { defaults.protectedMode = false }
+    var defaults: Configuration = isSentinel ? .sentinelDefaults : Configuration()
+    if environment.isContainerImage { defaults.protectedMode = false }
     var parser = ConfigurationParser(defaults, environment: environment, isSentinel: isSentinel)
     var input: [UInt8]?
     let file = options.first.flatMap { $0.hasPrefix("-") ? nil : $0 }

@@ -105,11 +105,7 @@ extension Configuration {
     }
     var machine = QuorumConfiguration(
       members: discovers ? [] : ternMembers.names, own: own, copies: ternCopies == 0 ? nil : ternCopies)
-    machine.timeoutMilliseconds = Int64(ternQuorumTimeout)
-    machine.leaseMilliseconds = Int64(ternLease)
-    machine.graceMilliseconds = Int64(leaseGrace)
-    machine.acknowledgesDisk = acknowledgesDisk
-    machine.keepsData = keepsData
+    machine.adopt(self)
     return machine
   }
 }

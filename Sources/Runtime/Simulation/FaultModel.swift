@@ -58,6 +58,10 @@ package struct FaultModel: Sendable {
   package var failingDiskShare = 0.5
   /// The share of crashes after which the machine returns with an empty disk.
   package var wipeShare = 0.0
+  /// The share of crashes after which a sentinel has lost its state.
+  package var sentinelWipeShare: Double = 0
+  /// An operator gives a replica priority 0 for a while, so that it leaves its quorum and joins it again.
+  package var seatPeriod: Int64 = 0
   /// Mean time between spells in which most members run on empty directories, until their volumes return; 0 for
   /// none. Only for members with `appendfsync always`.
   package var lostMajorityPeriod: Int64 = 0
@@ -134,5 +138,6 @@ package enum Fault: String, CaseIterable, Sendable {
   case halfReset = "half reset", duplicate = "request sent twice", ambush
   case firewall = "rejecting firewall", halfOpen = "half-open connection", proxy = "proxy for a dead server"
   case unmounted = "unmounted volume", swappedLog = "log of another member"
+  case wipedSentinel = "sentinel without its state", seatChange = "changed priority"
   case lateDelivery = "late delivery", droppedConnection = "dropped connection", silencedStep = "silenced step"
 }

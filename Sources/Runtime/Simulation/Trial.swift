@@ -92,6 +92,8 @@ package struct Trial: Sendable {
   package var faults = FaultModel()
   package var workload = Workload()
   package var clients = 3
+  /// The nodes have plain configuration files, and their sentinels give them a quorum.
+  package private(set) var isWatched: Bool = false
   package var untidiness: Untidiness = .all
   /// How long faults are injected.
   package var duration: Int64 = 8_000
@@ -155,6 +157,27 @@ package struct Trial: Sendable {
     drawDamage()
   }
 
+  /// The mixture of this seed for Redis's layout, without the faults that such a group is not meant to survive.
+  package init(watchedSeed seed: UInt64) {
+    self.init(seed: seed)
+    var random = SplitMix64(seed: seed ^ 0x5e47_1e15)
+    func draw(_ range: ClosedRange<Int64>) -> Int64 { Int64.random(in: range, using: &random) }
+    isWatched = true
+    setup.members = [2, 2, 3, 3, 3, 4][Int(draw(0...5))]
+    if draw(0...1) == 0 { setup.storage = .always }
+    // Such a node refuses damaged files, and an operator does not change its members.
+    faults.garbageShare = 0
+    faults.rotShare = 0
+    faults.lostMajorityPeriod = 0
+    faults.memberOrderPeriod = 0
+    faults.sentinelWipeShare = draw(0...1) == 0 ? 0.7 : 0
+    faults.seatPeriod = draw(0...2) == 0 ? draw(500...3_000) : 0
+    if setup.storage != .always { faults.blackoutPeriod = 0 }
+    workload.usesAnyMember = false
+    // Those clients rely on forwarding, or take any node for the primary.
+    untidiness = []
+  }
+
   /// These have draws of their own, so that the seeds keep the rest of their mixtures.
   private mutating func drawDamage() {
     var random = SplitMix64(seed: seed ^ 0x0bad_d15c)
@@ -197,13 +220,19 @@ package struct Trial: Sendable {
   }
 
   private func run(in world: World) -> Report {
-    world.startQuorumCluster(setup)
+    if isWatched {
+      WatchedGroup(in: world).start(setup)
+      // Until then, Redis's rules apply.
+      _ = world.run(for: 20_000, until: \.isGuarded)
+    } else {
+      world.startQuorumCluster(setup)
+    }
     world.startWorkload(clients: clients, workload)
     var report = Report(seed: seed)
     report.setup = setup
     func fail(_ kind: Kind, _ text: String) { report.violations.append(Violation(kind: kind, text: text)) }
 
-    if !world.run(for: 20_000, until: { $0.settledPrimary != nil }) {
+    if !world.run(for: 20_000, until: { isWatched ? $0.isGuarded : $0.settledPrimary != nil }) {
       fail(.convergence, "never began: \(world.divergences())")
     }
     world.faults = faults
@@ -239,7 +268,7 @@ package struct Trial: Sendable {
   private func conclude(_ world: World, _ application: UntidyClient?, _ fail: (Kind, String) -> Void) {
     world.endFaults()
     application?.stop()
-    let settles = world.run(for: 120_000) { $0.isWhole }
+    let settles = world.run(for: 120_000) { $0.isWhole && (!isWatched || $0.isGuarded) }
     if !settles { fail(.convergence, "\(world.absences + world.divergences())") }
     var end: [String: KeyState] = [:]
     if let primary = world.settledPrimary { end = world.concludeHistory(at: primary) }

@@ -65,7 +65,7 @@ enum DirectiveDocument {
     "tern-console": ("Port, or address and port, of the web console", "Console"),
     "tern-console-writes": ("Lets viewers of the console change data and settings", "Console"),
     "tern-copies": ("Members that must have a write; 0: more than half", "ClusterModes"),
-    "tern-durability": ("Whether replies wait for a quorum; `tern-join` implies `quorum`", "ClusterModes"),
+    "tern-durability": ("Whether replies wait for a quorum; `auto`: if Tern's sentinels watch the node", "Replication"),
     "tern-election-timeout": (
       "Milliseconds until a silent leader is replaced; 0: adaptive, at least 600", "Durability"
     ),

@@ -86,9 +86,10 @@ import Testing
 
   @Test func `an answer may have more fields one day`() {
     let fields = Self.sent(Self.answer()).elements ?? []
-    #expect(fields.count == 14)
+    #expect(fields.count == 17)
     #expect(FenceAnswer(.array(fields + [.integer(1)])) == Self.answer())
-    // Earlier releases send ten or thirteen.
+    // Earlier releases send ten, thirteen or fourteen.
+    #expect(FenceAnswer(.array(Array(fields.prefix(14)))) == Self.answer())
     #expect(FenceAnswer(.array(Array(fields.prefix(13)))) == Self.answer())
     #expect(FenceAnswer(.array(Array(fields.prefix(10)))) == Self.answer())
     #expect(FenceAnswer(.array(Array(fields.prefix(9)))) == nil)

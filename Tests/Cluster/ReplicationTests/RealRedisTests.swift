@@ -70,7 +70,7 @@ struct RealRedisTests {
           }
           perform(machine.loadFinished(link: link, now: milliseconds()), [])
         case .abortLoad: rdb = []
-        case .pauseReading, .resumeReading, .introduceMember, .welcomed, .metStranger, .acknowledge,
+        case .pauseReading, .resumeReading, .introduceMember, .welcomed, .invited, .metStranger, .acknowledge,
           .primarySharesUsers, .metOutdatedLeader:
           break
         case .continued(let id): _ = history.adoptContinue(id, at: machine.appliedOffset ?? 0)

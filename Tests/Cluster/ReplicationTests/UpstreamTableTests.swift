@@ -117,6 +117,7 @@ import Testing
       case .introduceMember: "introduce"
       case .welcomed(_, let epoch, let end, let lease, let isLearner, _):
         "welcomed(\(epoch),\(end),\(lease)\(isLearner ? ",learner" : ""))"
+      case .invited: "invited"
       case .metStranger: "stranger"
       case .metOutdatedLeader: "outdated"
       case .primarySharesUsers: "users"

@@ -39,6 +39,7 @@ struct MonitoringTests {
     world.run(milliseconds: 6000)
     #expect(world.cores[0].groups[0].replicas.map(\.isSubjectivelyDown) == [false, true])
     #expect(world.hasLogged(0, "slave 10.0.1.2:6379 10.0.1.2 6379 @ mymaster 10.0.1.0 6379 answers PING with: NOAUTH"))
+    #expect(world.hasLogged(0, "This sentinel has no password for it: set 'sentinel auth-pass mymaster PASSWORD'"))
   }
 
   @Test func `a busy instance is sent SCRIPT KILL once`() {
@@ -113,6 +114,13 @@ struct MonitoringTests {
       0, "PUBLISH", HelloMessage.channel, "10.0.0.9,26379,\(String(repeating: "d", count: 40)),9,nobody,10.0.1.1,6379,9"
     )
     #expect(world.cores[0].groups[0].sentinels.count == before && world.cores[0].context.currentEpoch == 0)
+  }
+
+  @Test func `a replayed hello of this sentinel's former id adds no voter`() {
+    var world = settled()
+    let formerID = String(repeating: "d", count: 40)
+    world.ask(0, "PUBLISH", HelloMessage.channel, "10.0.0.0,26379,\(formerID),0,mymaster,10.0.1.0,6379,0")
+    #expect(world.cores[0].groups[0].sentinels.count == 2)
   }
 
   @Test func `an unexpected reply closes the connection`() throws {

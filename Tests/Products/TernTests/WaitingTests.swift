@@ -126,7 +126,7 @@ import Testing
       answer = try client.command("TERN", "FENCE", "1")
     }
     let numbers = answer.elements?.map { $0.integerValue ?? -1 } ?? []
-    try #require(numbers.count == 14, "\(answer)")
+    try #require(numbers.count == 17, "\(answer)")
     return numbers
   }
 

@@ -24,7 +24,7 @@ import Testing
     let cluster = try QuorumCluster()
     #expect(
       cluster.command(0, "TERN", "FENCE", "1").hasPrefix(
-        "*14\r\n:0\r\n:0\r\n:0\r\n:1\r\n:3\r\n:2\r\n:0\r\n$3\r\n0.0\r\n$"))
+        "*17\r\n:0\r\n:0\r\n:0\r\n:1\r\n:3\r\n:2\r\n:0\r\n$3\r\n0.0\r\n$"))
     #expect(cluster.command(0, "TERN", "FENCE", "1") == "-STALEEPOCH fence 1: promise is 1\r\n")
     #expect(cluster.command(0, "TERN", "FENCE", "0").hasPrefix("-ERR epoch"))
     #expect(cluster.command(0, "TERN", "PROMOTE", "2", "0", "0", "1") == "-STALEEPOCH promote 2: promise is 1\r\n")
@@ -52,7 +52,7 @@ import Testing
       cluster[0].core.quorumStateStored(failure: cluster[0].node.disk.store(promise: bytes), now: cluster.wall)
     }
     cluster.settle()
-    #expect(cluster.output(0, session).hasPrefix("*14\r\n"))
+    #expect(cluster.output(0, session).hasPrefix("*17\r\n"))
     #expect(cluster[0].node.storedPromise?.epoch == 3)
     cluster.world.faults.diskFailureShare = 1
     #expect(
@@ -102,7 +102,7 @@ import Testing
         "-UNCERTAIN this node is no longer the leader"))
     #expect(cluster[0].role == .idle)
     cluster.pass(700)
-    #expect(cluster.output(0, client).hasPrefix("*14\r\n:1\r\n"))
+    #expect(cluster.output(0, client).hasPrefix("*17\r\n:1\r\n"))
   }
 
   @Test
@@ -183,7 +183,7 @@ import Testing
     cluster.pass(100)
     #expect(cluster.output(1, session) == "")
     cluster.pass(150)
-    #expect(cluster.output(1, session).hasPrefix("*14\r\n"))
+    #expect(cluster.output(1, session).hasPrefix("*17\r\n"))
     #expect(cluster[1].role == .idle)
   }
 
@@ -335,7 +335,7 @@ import Testing
     cluster.pass(300)
     #expect(cluster.output(1, session) == "")
     cluster.pass(300)
-    #expect(cluster.output(1, session).hasPrefix("*14"))
+    #expect(cluster.output(1, session).hasPrefix("*17"))
   }
 
   @Test func `REPLICAOF NO ONE makes a primary with Redis's guarantees, which is logged, until the next fence`() throws
@@ -350,7 +350,7 @@ import Testing
     let answer = cluster.command(1, "TERN", "FENCE", "2")
     cluster.pass(600)
     // Its data belongs to no history that counts.
-    #expect(answer == "" || answer.hasPrefix("*14\r\n:0\r\n"))
+    #expect(answer == "" || answer.hasPrefix("*17\r\n:0\r\n"))
     #expect(cluster[1].role == .idle && !cluster[1].core.quorum!.machine!.isTrusted)
     cluster.follow(1, 2, 0)
     #expect(cluster.command(0, "FAILOVER").hasPrefix("-ERR FAILOVER"))
@@ -460,7 +460,7 @@ import Testing
       RESPCommand.encode(words.map { Array($0.utf8) }).withUnsafeBytes { _ = core.receive(session, $0, now: 1) }
       return String(decoding: core.takeOutput(of: session), as: UTF8.self)
     }
-    #expect(ask("TERN", "FENCE", "1").hasPrefix("-ERR this node's tern-durability is async"))
+    #expect(ask("TERN", "FENCE", "1").hasPrefix("-ERR this node is not a member of a cluster"))
     #expect(ask("CLIENT", "DURABILITY", "async") == "+OK\r\n")
     #expect(ask("CLIENT", "DURABILITY", "quorum") == "-ERR this node's tern-durability is async\r\n")
     #expect(!ask("INFO", "replication").contains("tern_"))

@@ -11,6 +11,7 @@ import TernSimulation
 //   tern-simulate --replication [--seeds COUNT] [--from SEED] [--minutes COUNT]    replication without a quorum
 //   tern-simulate --mirror, with the same options or --seed                        a mirror to a modelled Redis Cluster
 //
+// --sentinels runs Redis's layout from plain configuration files. Its plants imply it.
 // --membership runs clusters with discovery, whose instances come and go. The plants of those imply it. --operations
 // runs deploys, long commands, slow links, crashes and the doctor's verdicts on such clusters. Their plants imply it,
 // too. --ambush SHARE hits members shortly after their role has changed; no mixture does so by itself.
@@ -34,6 +35,7 @@ var isReplication = false
 var isMirror: Bool = false
 var isMembership: Bool = false
 var isOperations: Bool = false
+var isWatched: Bool = false
 var omitted: Untidiness = []
 var spinSeconds: Int = 60
 var reachedPath: String?
@@ -48,7 +50,7 @@ func usage() -> Never {
   )
   print("       tern-simulate --replication [--seeds COUNT] [--from SEED] [--minutes COUNT] [--all]")
   print("       tern-simulate --mirror, with the same options or --seed")
-  print("       tern-simulate --membership or --operations, with the options of the first line")
+  print("       tern-simulate --membership, --operations or --sentinels, with the options of the first line")
   print("       the first and the last also take [--without KIND,…] [--spin-seconds COUNT]")
   print("       all but --mirror and --seed take [--reached FILE]")
   print("kinds: \(Untidiness.names.map(\.key).joined(separator: " "))")
@@ -76,6 +78,10 @@ while let word = arguments.popFirst() {
   }
   if word == "--membership" || word == "--operations" {
     (isMembership, isOperations) = (word == "--membership", word == "--operations")
+    continue
+  }
+  if word == "--sentinels" {
+    isWatched = true
     continue
   }
   if word == "--each" {
@@ -116,6 +122,7 @@ func replayCommand(_ seed: UInt64) -> String {
   var words: [String] = ["tern-simulate --seed \(seed)"]
   if let plant { words.append("--plant \(plant.name)") } else if isMembership { words.append("--membership") }
   if plant == nil, isOperations { words.append("--operations") }
+  if plant == nil, isWatched { words.append("--sentinels") }
   if keepsRule { words.append("--kept") }
   if let ambush { words.append("--ambush \(ambush)") }
   let kinds: [String] = Untidiness.names.filter { omitted.contains($0.value) }.map(\.key)
@@ -141,7 +148,8 @@ func run(_ seed: UInt64, keepsTranscript: Bool = false) -> Trial.Report {
       trial.untidiness.subtract(omitted)
       return trial.run(keepsTranscript: keepsTranscript)
     }
-    var trial = Trial(seed: seed, plant: plant, isKept: keepsRule)
+    var trial =
+      isWatched && plant == nil ? Trial(watchedSeed: seed) : Trial(seed: seed, plant: plant, isKept: keepsRule)
     trial.untidiness.subtract(omitted)
     if let ambush { trial.faults.ambushShare = ambush }
     return trial.run(keepsTranscript: keepsTranscript)

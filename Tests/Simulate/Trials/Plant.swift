@@ -7,7 +7,10 @@ extension Plant {
 
   /// Whether it breaks a rule of discovery, elections, upkeep or the relay, which only a `MembershipTrial` or an
   /// `OperationsTrial` can find.
-  package var needsDiscovery: Bool { rawValue >= Plant.foundsInMinority.rawValue }
+  package var needsDiscovery: Bool { rawValue >= Plant.foundsInMinority.rawValue && !needsWatchedGroup }
+
+  /// Whether it breaks a rule of Redis's layout, which only a `Trial` with plain configuration files can find.
+  package var needsWatchedGroup: Bool { rawValue >= Plant.goesOnAloneUnasked.rawValue }
 
   /// The scenario of an `OperationsTrial` that finds it; nil for the bugs of other trials.
   package var scenario: OperationsTrial.Scenario? {
@@ -59,6 +62,11 @@ extension Plant {
       .restartVotesAtOnce,
       .handsOverWithoutRecall:
       self == .outlivesLeadersLease ? 8 : 2
+    case .resumesWithMembers: 2
+    case .goesOnAloneUnasked, .oneAnswerSuffices: 12
+    case .forgetsAloneEpoch, .ignoresFloor, .anyPrimarySuffices, .changesInOneStep, .trustsForgetfulSentinels,
+      .commitsWithoutPrimary:
+      nil
     case .settlesTail: 6
     case .ignoresFullFollowers: 1
     case .isReadyWhileWaiting, .countsDefectiveVoters: 15
@@ -72,7 +80,7 @@ extension Plant {
 extension Trial {
   /// A mixture that leans to where the rule matters, with the rule broken, or kept; nil: the mixture of `seed`.
   package init(seed: UInt64, plant: Plant?, isKept: Bool = false) {
-    self.init(seed: seed)
+    if plant?.needsWatchedGroup == true { self.init(watchedSeed: seed) } else { self.init(seed: seed) }
     guard let plant else { return }
     if !isKept { setup.plants = [plant] }
     untidiness = []
@@ -192,6 +200,16 @@ extension Trial {
       faults.restartDelay = 50...600
       faults.slowLinkPeriod = 400
       faults.strayOrderPeriod = 100
+    case .goesOnAloneUnasked, .forgetsAloneEpoch, .ignoresFloor, .anyPrimarySuffices, .changesInOneStep,
+      .oneAnswerSuffices, .resumesWithMembers, .trustsForgetfulSentinels, .commitsWithoutPrimary:
+      setup.storage = .always
+      setup.downAfter = 250
+      faults.wipeShare = 0
+      faults.crashPeriod = 500
+      faults.restartDelay = 300...3_000
+      faults.partitionPeriod = 700
+      faults.healDelay = 500...2_500
+      faults.slowLinkPeriod = 400
     case .cutsCommitted: faults.partitionPeriod = 800
     // The others need discovery.
     default: break

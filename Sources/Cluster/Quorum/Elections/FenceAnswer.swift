@@ -39,6 +39,12 @@ package struct FenceAnswer: Hashable, Sendable {
   package var cluster: String?
   /// Whether the member knows that its cluster has committed something, in any epoch.
   package var knowsCommit: Bool = false
+  /// In a group that sentinels watch: the member's id, since addresses can be exchanged.
+  package var member: MemberName?
+  /// In such a group: the newest winner of an election that has counted this member's answer (rule 28).
+  package var latestWinner: EpochWinner?
+  /// In such a group: the newest members that are stored with the promise. They survive a crash that shortens the log.
+  package var roster: QuorumMembership?
 
   package init(
     position: QuorumPosition, isTrusted: Bool, boots: UInt64, membership: QuorumMembership, keys: Int64 = 0,
@@ -57,22 +63,30 @@ package struct FenceAnswer: Hashable, Sendable {
   /// The answer as a RESP array with these elements:
   ///
   /// `[history epoch, offset, trusted, boots, number of members, copies, keys, version of the members, their names,
-  /// last led epoch or 0, owed epoch or 0, owed offset, cluster or an empty string, knows of a commit]`
+  /// last led epoch or 0, owed epoch or 0, owed offset, cluster or an empty string, knows of a commit, member id,
+  /// latest winner, roster]`. Each of the last three may be an empty string.
   package var reply: RESPValue {
     .array([
       .integer(Int64(clamping: position.historyEpoch)), .integer(position.offset), .integer(isTrusted ? 1 : 0),
       .integer(Int64(clamping: boots)), .integer(Int64(membership.names.count)), .integer(Int64(membership.copies)),
       .integer(Int64(keys)),
       .bulkString(Array("\(membership.version)".utf8)),
-      .bulkString(Array(membership.names.joined(separator: ",").utf8)),
+      .bulkString(Array(membership.list.utf8)),
       .integer(Int64(clamping: lastLed ?? 0)), .integer(Int64(clamping: owed?.historyEpoch ?? 0)),
       .integer(owed?.offset ?? 0),
       .bulkString(Array((cluster ?? "").utf8)), .integer(knowsCommit ? 1 : 0),
+      .bulkString(Array((member ?? "").utf8)), .bulkString(Array((latestWinner?.description ?? "").utf8)),
+      .bulkString(Array((roster?.text ?? "").utf8)),
     ])
   }
 
-  /// Parses an answer in the format of `reply`, or returns nil if the value is malformed. The last four fields may be
-  /// missing, and extra fields are ignored, because later releases may append fields.
+  /// The command that promotes the member which has given this answer.
+  package func promotionOrder(epoch: UInt64) -> [String] {
+    ["TERN", "PROMOTE", "\(epoch)", "\(position.historyEpoch)", "\(position.offset)", "\(boots)"]
+  }
+
+  /// Parses an answer in the format of `reply`, or returns nil if the value is malformed. The fields after the tenth
+  /// may be missing, and extra fields are ignored, because later releases may append fields.
   package init?(_ value: RESPValue) {
     guard let fields = value.elements, fields.count >= 10 else { return nil }
     func number(_ index: Int) -> UInt64? { fields[index].integerValue.flatMap { UInt64(exactly: $0) } }
@@ -82,7 +96,10 @@ package struct FenceAnswer: Hashable, Sendable {
     guard let version = fields[7].text.flatMap({ QuorumMembership.Version($0) }), let names = fields[8].text else {
       return nil
     }
-    guard let membership = QuorumMembership(version: version, copies: Int(copies), list: names),
+    let member: MemberName? = fields.count >= 17 ? fields[14].text.flatMap { MemberNames.isID($0) ? $0 : nil } : nil
+    // A node that has just joined a watched group knows no members yet.
+    let nobody: QuorumMembership? = member != nil && names.isEmpty ? QuorumMembership(version: version, sets: []) : nil
+    guard let membership = nobody ?? QuorumMembership(version: version, copies: Int(copies), list: names),
       membership.names.count == Int(count)
     else { return nil }
     self.init(
@@ -93,5 +110,9 @@ package struct FenceAnswer: Hashable, Sendable {
     if owedEpoch > 0 { owed = QuorumPosition(historyEpoch: owedEpoch, offset: Int64(owedOffset)) }
     cluster = fields[12].text.flatMap { $0.isEmpty ? nil : $0 }
     knowsCommit = fields.count > 13 && number(13) == 1
+    guard let member else { return }
+    self.member = member
+    latestWinner = fields[15].text.flatMap { EpochWinner($0) }
+    roster = fields[16].text.flatMap { QuorumMembership(text: $0) }
   }
 }

@@ -31,6 +31,8 @@ extension QuorumMachine {
     var heardAt: Int64 = .min / 2
     /// The round-trip time of the latest heartbeat that the follower has answered, in milliseconds.
     var roundTrip: Int64 = QuorumMachine.durationMillisecondsMax
+    /// In a watched group, whether the follower wants to be a member; nil until it has said so.
+    var wantsSeat: Bool?
   }
 
   /// Returns the offset that this follower should acknowledge to its leader, and records the lease that the
@@ -79,7 +81,9 @@ extension QuorumMachine {
     guard case .leading(_, let markerEnd?) = role else { return [] }
     func held(by name: MemberName) -> Int64 { leadership.progress[name]?.acknowledged ?? 0 }
     let counted: QuorumMembership = plants.has(.countsByOldMembership) ? QuorumMembership(configuration) : membership
-    guard let stored: Int64 = quorumValue(in: counted, own: acknowledgedEnd, others: held) else { return [] }
+    guard var stored: Int64 = quorumValue(in: counted, own: acknowledgedEnd, others: held) else { return [] }
+    // An election relies on the answer of a watched primary alone, so it must be one of the copies (rule 25).
+    if configuration.isWatched, !plants.has(.commitsWithoutPrimary) { stored = min(stored, acknowledgedEnd) }
     leadership.stored = stored
     let upTo: Int64 =
       plants.has(.acknowledgesBeforeQuorum)
@@ -102,7 +106,8 @@ extension QuorumMachine {
   ///   - others: Returns the value of another member.
   @inline(__always)
   func quorumValue(in members: QuorumMembership, own: Int64, others: (MemberName) -> Int64) -> Int64? {
-    withUnsafeTemporaryAllocation(of: Int64.self, capacity: members.names.count + 1) { descending in
+    guard members.sets.isEmpty else { return twoCopyValue(in: members.sets, own: own, others: others) }
+    return withUnsafeTemporaryAllocation(of: Int64.self, capacity: members.names.count + 1) { descending in
       descending[0] = own
       var count: Int = 1
       for name in members.names where name != configuration.own {
@@ -114,6 +119,23 @@ extension QuorumMachine {
       }
       return members.copies <= count ? descending[max(1, members.copies) - 1] : nil
     }
+  }
+
+  /// Returns the greatest value that two members of each set have reached, or the only member of a set.
+  @inline(__always)
+  private func twoCopyValue(in sets: [[MemberName]], own: Int64, others: (MemberName) -> Int64) -> Int64 {
+    var result: Int64 = .max
+    for set in sets {
+      var highest: Int64 = .min
+      var second: Int64 = .min
+      for name in set {
+        let value: Int64 = name == configuration.own ? own : others(name)
+        second = max(second, min(highest, value))
+        highest = max(highest, value)
+      }
+      result = min(result, set.count == 1 ? highest : second)
+    }
+    return result
   }
 
   /// A list of the other members and the offsets that they have acknowledged, for log messages.
@@ -165,10 +187,8 @@ extension QuorumMachine {
 
   /// Returns the number of milliseconds since the leader last heard from a quorum of the members, counting itself.
   package func silence(now: Int64) -> Int64 {
-    let times: [Int64] = membership.names.map {
-      $0 == configuration.own ? now : leadership.progress[$0]?.heardAt ?? .min / 2
-    }
-    let quorumHeardAt: Int64 = times.sorted(by: >).dropFirst(membership.copies - 1).first ?? .min / 2
+    let quorumHeardAt: Int64 =
+      quorumValue(in: membership, own: now) { leadership.progress[$0]?.heardAt ?? .min / 2 } ?? .min / 2
     return min(now - quorumHeardAt, Self.durationMillisecondsMax)
   }
 

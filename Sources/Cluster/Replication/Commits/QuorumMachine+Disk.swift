@@ -26,6 +26,8 @@ extension QuorumMachine {
     /// The log offset that must be synced to disk before `promise.owed` is cleared. It is set when the member becomes
     /// trusted.
     var clearsOwedAt: Int64?
+    /// The node no longer syncs each write. It acknowledges unsynced writes as soon as its promise says so.
+    var stopsAcknowledging: Bool = false
   }
 
   /// Begins to write the promise, unless a write is already in progress. `pending` is completed once the promise is on
@@ -68,6 +70,9 @@ extension QuorumMachine {
     disk.isPersisting = false
     disk.hasFailed = false
     disk.storedEpoch = stored.epoch
+    // Nothing may follow a departure on the disk.
+    if stored.watch?.hasLeft == true { return [.leave] }
+    if !stored.acknowledgesDisk, disk.stopsAcknowledging { configuration.acknowledgesDisk = false }
     var actions: [QuorumAction] = []
     var stillAwaiting: [Awaiting] = []
     for item in disk.awaiting {
@@ -75,6 +80,8 @@ extension QuorumMachine {
       // waiting, and a request to follow a superseded epoch is refused.
       switch item {
       case .nothing: break
+      case .watched(let step):
+        if step.isCovered(by: stored) { actions += complete(step) } else { stillAwaiting.append(item) }
       case .preparation(let request, let epoch):
         if epoch > stored.epoch, !plants.has(.forgetsPromise) {
           stillAwaiting.append(item)
@@ -126,16 +133,18 @@ extension QuorumMachine {
     disk.hasFailed = true
     disk.needsWrite = true
     var actions: [QuorumAction] = [.log(.warning, "The promise of epoch \(promise.epoch) cannot be stored: \(reason)")]
-    for item in disk.awaiting {
+    let failed: [Awaiting] = disk.awaiting
+    disk.awaiting = []
+    for item in failed {
       switch item {
       case .preparation(let request, _), .fence(let request, _), .handshake(let request, _):
         actions += refuse(request, with: "ERR the promise cannot be stored: \(reason)")
       case .follow(let request?, _, _, _):
         actions += refuse(request, with: "ERR the promise cannot be stored: \(reason)")
+      case .watched(let step): actions += fail(step, reason: reason)
       case .follow, .nothing: break
       }
     }
-    disk.awaiting = []
     return actions
   }
 

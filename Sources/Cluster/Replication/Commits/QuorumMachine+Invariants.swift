@@ -23,7 +23,8 @@
       invariant(promise.epoch >= before.promised, "the promise never decreases")
       invariant(disk.storedEpoch >= before.stored, "the promise on disk never decreases")
       point.checkInvariants(leadingSince: isLeading && role == before.role ? before.point : nil)
-      invariant(membership.names.isEmpty || 2 * membership.copies > membership.names.count, "a quorum is a majority")
+      let isMajority: Bool = membership.names.isEmpty || 2 * membership.copies > membership.names.count
+      invariant(isMajority || configuration.isWatched, "a quorum is a majority")
       guard case .leading(let epoch, let markerEnd) = role else { return }
       invariant(epoch == promise.epoch, "a leader's epoch equals its promise")
       invariant(markerEnd == nil || historyEpoch == epoch, "a leader's data are of its epoch")

@@ -23,6 +23,9 @@ extension QuorumMachine {
         .init(
           isLeading ? "ERR this leadership is not acknowledged by a quorum yet" : "NOLEADER this member does not lead"))
     }
+    guard !configuration.isWatched else {
+      return .failure(.init("ERR the members follow the replicas here: use REPLICAOF, or replica-priority 0"))
+    }
     if let changeEnd = leadership.changeEnd, changeEnd > committed {
       return .failure(.init("ERR the previous change (\(membership.version)) is not acknowledged by a quorum yet"))
     }
@@ -102,8 +105,9 @@ extension QuorumMachine {
   /// takes effect at once.
   package mutating func membershipAppended(_ new: QuorumMembership, end: Int64, now: Int64) -> [QuorumAction] {
     guard isLeading else { return [] }
+    let isSmallChange: Bool = Set(new.names).symmetricDifference(membership.names).count <= 1
     invariant(
-      Set(new.names).symmetricDifference(membership.names).count <= 1 || new.names == [configuration.own],
+      isSmallChange || new.names == [configuration.own] || configuration.isWatched,
       "the members change by one at a time, except in a recovery")
     invariant(
       leadership.changeEnd ?? -1 <= committed ?? -1, "a change of the members waits for the commit of the previous one")
@@ -121,8 +125,9 @@ extension QuorumMachine {
     membership = new
     updatePromiseForMembership()
     guard wasMember != isMember else { return [] }
+    let level: LogLevel = configuration.isWatched ? .notice : .warning
     return [
-      .log(.warning, "\(configuration.own) is \(isMember ? "a member now" : "no longer a member, and is not counted")")
+      .log(level, "\(configuration.own) is \(isMember ? "a member now" : "no longer a member, and is not counted")")
     ]
   }
 
@@ -131,7 +136,7 @@ extension QuorumMachine {
   mutating func updatePromiseForMembership() {
     guard membership.version > .configured else { return }
     // With discovery and without persistence, only the promise can carry the membership across a restart.
-    let needsRoster: Bool = configuration.members.isEmpty && !configuration.keepsData
+    let needsRoster: Bool = configuration.isWatched || configuration.members.isEmpty && !configuration.keepsData
     if needsRoster, promise.roster != membership {
       promise.roster = membership
       disk.needsWrite = true

@@ -21,10 +21,10 @@ import TernWire
 package struct QuorumMachine {
   package var configuration: QuorumConfiguration
   package internal(set) var promise: QuorumPromise
-  package private(set) var role: Role = .idle
+  package internal(set) var role: Role = .idle
   /// The epoch of the newest marker in this member's data; 0 if the data belong to no epoch.
   package private(set) var historyEpoch: UInt64
-  package private(set) var trust: Trust
+  package internal(set) var trust: Trust
   /// The members whose acknowledgements count towards commits and leases.
   package internal(set) var membership: QuorumMembership
   package var point: CommitPoint
@@ -62,6 +62,7 @@ package struct QuorumMachine {
     var changeEnd: Int64?
     /// When the leader last ordered heartbeats to be sent.
     var lastHeartbeatAt: Int64?
+    var upkeep: Upkeep = Upkeep()
   }
 
   /// The lease that this member has granted to its leader.
@@ -100,6 +101,7 @@ package struct QuorumMachine {
     case fence(QuorumRequest, epoch: UInt64)
     case follow(QuorumRequest?, epoch: UInt64, host: String, port: Int)
     case handshake(QuorumRequest, epoch: UInt64)
+    case watched(WatchedStep)
     case nothing
   }
 
@@ -230,17 +232,21 @@ package struct QuorumMachine {
   /// other members.
   private mutating func noteFirstPromise(_ epoch: UInt64) {
     let knowsNoEpoch: Bool = promise.epoch == 0 && historyEpoch == 0 && disk.preparedEpoch == 0
-    guard configuration.keepsData, knowsNoEpoch else { return }
+    // In a watched group, an empty node has a new id, so no election takes it for the member that it once was.
+    guard configuration.keepsData, knowsNoEpoch, !configuration.isWatched else { return }
     promise.owe(QuorumPosition(historyEpoch: epoch, offset: 0))
   }
 
   /// Handles `TERN PROMOTE epoch history offset boots`, which makes this member the leader (rule 5). The arguments
   /// repeat the answer with which the member won the election, and the member refuses if that answer is out of date.
   ///
-  /// - Parameter isLoading: Whether the data are currently only in the files and not in memory. Such a member is not
-  ///   promoted (rule 17).
+  /// - Parameters:
+  ///   - members: In a watched group, the members with which the epoch begins (rule 27).
+  ///   - isLoading: Whether the data are currently only in the files and not in memory. Such a member is not promoted
+  ///     (rule 17).
   package mutating func promote(
-    _ epoch: UInt64, answered: QuorumPosition, boots: UInt64, isLoading: Bool = false, request: QuorumRequest
+    _ epoch: UInt64, answered: QuorumPosition, boots: UInt64, members: QuorumMembership? = nil, isLoading: Bool = false,
+    request: QuorumRequest
   ) -> [QuorumAction] {
     guard epoch == promise.epoch else {
       return refuse(request, with: "STALEEPOCH promote \(epoch): promise is \(promise.epoch)")
@@ -250,11 +256,16 @@ package struct QuorumMachine {
     guard role == .idle || plants.has(.skipsFence) else {
       return refuse(request, with: "ERR promote \(epoch): this member is not idle")
     }
-    guard isMember else {
+    guard configuration.isWatched == (members != nil) else {
+      return refuse(request, with: "ERR promote \(epoch): this node's group has other rules of election")
+    }
+    guard (members ?? membership).names.contains(configuration.own) else {
       return refuse(
         request, with: "ERR promote \(epoch): this node is not a member (\(membership.names.joined(separator: " ")))")
     }
-    guard !disk.isPersisting, !disk.needsWrite else {
+    // A watched node also writes its promise for facts that no election depends on.
+    let isStored: Bool = configuration.isWatched ? disk.storedEpoch >= epoch : !disk.isPersisting && !disk.needsWrite
+    guard isStored else {
       return refuse(request, with: "ERR promote \(epoch): the promise is not on disk")
     }
     guard !isLoading else { return refuse(request, with: "ERR promote \(epoch): this member is loading its data") }
@@ -270,12 +281,22 @@ package struct QuorumMachine {
     invariant(epoch > lastLed ?? 0, "a member leads an epoch only once")
     invariant(epoch > historyEpoch, "a new epoch is later than that of the leader's data")
     invariant(disk.storedEpoch >= epoch, "a leader's promise is on disk")
+    return beginLeading(epoch, members: members) + [.lead(epoch: epoch), .accept(request)]
+  }
+
+  /// Makes this member the leader of `epoch`, whose marker must be appended next.
+  ///
+  /// - Parameter members: The members that the marker names, or nil if they stay the same.
+  mutating func beginLeading(_ epoch: UInt64, members: QuorumMembership?) -> [QuorumAction] {
     role = .leading(epoch: epoch, markerEnd: nil)
     becomeTrusted()
-    if !plants.has(.keepsProgress) { leadership.progress = [:] }
-    leadership.timeline = []
+    leadership = Leadership(progress: plants.has(.keepsProgress) ? leadership.progress : [:])
     point.endTerm(plants)
-    return [.log(.notice, "Leader of epoch \(epoch) from offset \(logEnd)"), .lead(epoch: epoch), .accept(request)]
+    if let members {
+      membership = members
+      updatePromiseForMembership()
+    }
+    return [.log(.notice, "Leader of epoch \(epoch) from offset \(logEnd)")]
   }
 
   /// Call this after the marker of this leadership has been appended to the log. The marker ends at the offset `end`.
@@ -306,8 +327,8 @@ package struct QuorumMachine {
   ///
   /// Such a member is new, or has lost its disk and may have forgotten a promise. If it could follow at once, a deposed
   /// leader that is unaware of its successor could form a quorum with it. An election that includes the member uses an
-  /// epoch higher than any that the member can have promised.
-  private var isUnfenced: Bool { promise.epoch == 0 && !plants.has(.followsUnfenced) }
+  /// epoch higher than any that the member can have promised. In a watched group, a lost disk takes the id with it.
+  private var isUnfenced: Bool { promise.epoch == 0 && !configuration.isWatched && !plants.has(.followsUnfenced) }
   private static let unfencedText: String =
     """
     UNFENCED this member has not promised an epoch: it is new or has lost its disk, and must be fenced before it \
@@ -337,8 +358,10 @@ package struct QuorumMachine {
     }
     guard theirPromise <= epoch || plants.has(.followsLower) else {
       // A member with a higher promise shows that an election to replace this leader has begun, so the leader stands
-      // down. The promise of a non-member proves nothing, because that node may belong to another group.
-      guard membership.names.contains(member) else {
+      // down. The promise of a non-member proves nothing, because that node may belong to another group. A watched
+      // leader keeps its clients, and asks the sentinels for a later epoch.
+      leadership.upkeep.highestPromise = max(leadership.upkeep.highestPromise, theirPromise)
+      guard membership.names.contains(member), !configuration.isWatched else {
         return (.refused("STALEEPOCH epoch is \(epoch), your promise \(theirPromise)"), [])
       }
       return (
@@ -540,7 +563,7 @@ package struct QuorumMachine {
       if plants.has(.raisesHistoryEarly) { historyEpoch = max(historyEpoch, epoch) }
       regainTrust()
       return [.accept(request)]
-    case .preparation, .fence, .nothing: return []
+    case .preparation, .fence, .watched, .nothing: return []
     }
   }
 
@@ -574,6 +597,11 @@ package struct QuorumMachine {
     var answer = FenceAnswer(
       position: position, isTrusted: isTrusted, boots: promise.boots, membership: membership, lastLed: released)
     answer.owed = promise.owed
+    if configuration.isWatched {
+      answer.member = configuration.own
+      answer.latestWinner = promise.watch?.latestWinner
+      answer.roster = promise.roster
+    }
     return answer
   }
 

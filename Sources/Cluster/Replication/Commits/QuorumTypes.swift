@@ -28,6 +28,8 @@ package struct QuorumConfiguration: Hashable, Sendable {
   /// Whether the member has persistence. If so, an empty directory does not prove that the member is new, because the
   /// volume with its data may merely not be mounted.
   package var keepsData: Bool = false
+  /// Whether sentinels watch the group, whose members then follow the primary's replicas (rules 24 to 30).
+  package var isWatched: Bool = false
 
   package init(members: [MemberName], own: MemberName, copies: Int? = nil) {
     self.members = members
@@ -68,8 +70,10 @@ package struct QuorumPromise: Hashable, Sendable {
   /// once the member has caught up and the data are on disk again.
   package var owed: QuorumPosition?
   /// In a cluster with discovery, the membership that applies while the data contain no membership entry, such as the
-  /// list of founders (rule 13).
+  /// list of founders (rule 13). In a group that sentinels watch, the newest membership that the node has seen.
   package var roster: QuorumMembership?
+  /// Set only in a group that sentinels watch.
+  package var watch: WatchedGroup?
   package var standing: DataStanding = DataStanding()
 
   /// Records that the files may lack acknowledged writes, even though the previous process synced each write before
@@ -82,6 +86,19 @@ package struct QuorumPromise: Hashable, Sendable {
     cleanEnd = nil
     distrustFiles()
     if position.historyEpoch > 0 { owed = max(owed ?? position, position) }
+  }
+
+  /// What a node remembers about a group that sentinels watch.
+  package struct WatchedGroup: Hashable, Sendable {
+    /// The newest winner of an election that has counted this node's answer (rule 28).
+    package var latestWinner: EpochWinner?
+    package var nodes: KnownNodes = KnownNodes()
+    /// The address at which this node has last followed an elected primary.
+    package var primary: ServerAddress?
+    /// The node has returned to Redis's rules. Of the promise, only the epoch still matters (rule 30).
+    package var hasLeft: Bool = false
+
+    package init() {}
   }
 
   /// The replication id and the end offset of the log at a clean shutdown.
@@ -125,6 +142,13 @@ package enum QuorumAction: Hashable, Sendable {
   /// Become the leader: take a new replication id, append this epoch's marker before any other log entry, and then call
   /// `markerAppended`.
   case lead(epoch: UInt64)
+  /// Go on as the primary in a new epoch: keep the clients and their held replies, disconnect the members, append the
+  /// epoch's marker, and then call `markerAppended`.
+  case renew(epoch: UInt64)
+  /// Append this membership to the log, and then call `membershipAppended`.
+  case changeMembers(QuorumMembership)
+  /// The node's departure from its group is on disk. Discard the machine.
+  case leave
   /// Replicate from the primary at this address, and send the promised epoch in the handshake.
   case follow(host: String, port: Int)
   /// The log is committed up to this offset. Send the replies that were waiting for that part of the log.

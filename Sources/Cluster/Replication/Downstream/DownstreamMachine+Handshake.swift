@@ -3,7 +3,9 @@ internal import TernWire
 // REPLCONF, PSYNC and SYNC: the requests of a connection that becomes a replica, and the replies.
 extension DownstreamMachine {
   /// `REPLCONF option value …`; `arguments` begin after the command's name.
-  package mutating func replconf(_ id: Int, _ arguments: [[UInt8]], now: Int64) -> [DownstreamAction] {
+  package mutating func replconf(
+    _ id: Int, _ arguments: [[UInt8]], joining: Joining = .forbidden, now: Int64
+  ) -> [DownstreamAction] {
     if index(of: id) != nil { return replconfOfReplica(id, arguments, now: now) }
     guard arguments.count.isMultiple(of: 2) else { return [.send(id, Self.syntaxError)] }
     var candidate = candidates[id] ?? Candidate()
@@ -35,6 +37,7 @@ extension DownstreamMachine {
         case Self.emptyCapability: candidate.holdsNothing = true
         case Self.returningCapability: candidate.isReturning = true
         case Self.comparisonCapability: candidate.comparesData = true
+        case Self.joinCapability: candidate.offersToJoin = joining != .forbidden
         case Self.reclaimCapability: candidate.reclaims = true
         case let name where name.hasPrefix(ReplicaPast.capabilityPrefix): candidate.past = ReplicaPast(capability: name)
         case let name where name.hasPrefix(Self.usersCapability) && configuration.sharesUsers:
@@ -73,6 +76,8 @@ extension DownstreamMachine {
         return [.send(id, Self.error("Unrecognized REPLCONF option: \(printable(arguments[pair]))"))]
       }
     }
+    candidate.wasInvited = candidate.offersToJoin && joining == .invited
+    if candidate.wasInvited { return [.send(id, Array("\(Self.invitation)\r\n".utf8))] }
     return [.send(id, Array("\(candidate.users.digest == nil ? "+OK" : Self.usersReply)\r\n".utf8))]
   }
 

@@ -87,6 +87,9 @@ package struct DownstreamMachine {
     var past: ReplicaPast?
     var reclaims: Bool = false
     var comparesData: Bool = false
+    /// It would join a quorum of this primary, and has the right to.
+    var offersToJoin: Bool = false
+    var wasInvited: Bool = false
     /// Its name in the quorum, once this leader has welcomed it.
     var member: String?
     var users: UserExchange = UserExchange()

@@ -26,6 +26,8 @@ package struct UpstreamConfiguration: Hashable, Sendable {
   /// This node's acknowledgements count for a quorum. It introduces itself to its primary (`introduceMember`), and the
   /// owner decides what to acknowledge (`acknowledge`).
   package var isMember = false
+  /// This node is no member, but would join the quorum of a primary that sentinels watch (`invited`).
+  package var offersToJoin: Bool = false
   /// That of the users which this member shares with its cluster; nil if it shares none.
   package var usersDigest: UInt64?
   /// Whether the RDB goes through a file first; for the log line only.
@@ -74,6 +76,8 @@ package enum UpstreamAction: Hashable, Sendable {
   case streamBytes([UInt8])
   /// The stream was interrupted or starts again. Discard an incomplete command.
   case discardPartialCommand
+  /// The primary accepts `offersToJoin`. Become a member and call `relink`, or decline with `admitted`.
+  case invited(link: Int)
 
   // For members only (`UpstreamConfiguration.isMember`).
   /// Send `REPLCONF tern-member <name> promise <epoch>`.

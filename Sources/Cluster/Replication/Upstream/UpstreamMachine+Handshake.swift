@@ -131,6 +131,9 @@ extension UpstreamMachine {
       handover = .ready
     } else if configuration.isMember {
       introduceMember(handshake, into: &actions)
+    } else if configuration.offersToJoin, text == DownstreamMachine.invitation {
+      awaitAdmission(handshake)
+      actions.append(.invited(link: link))
     } else {
       askForSync(handshake, into: &actions)
     }
@@ -158,6 +161,7 @@ extension UpstreamMachine {
     let capabilities =
       ["eof", "psync2", DownstreamMachine.fieldExpiryCapability] + (configuration.understandsLZ4 ? ["lz4"] : [])
       + (holdsNothing ? [DownstreamMachine.emptyCapability] : [])
+      + (configuration.offersToJoin ? [DownstreamMachine.joinCapability] : [])
       + (reclaims ? [DownstreamMachine.reclaimCapability] : [])
       + (hasFollowedPrimary && !configuration.isMember ? [DownstreamMachine.returningCapability] : [])
     let ofMember: [String] =

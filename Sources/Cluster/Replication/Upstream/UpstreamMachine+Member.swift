@@ -74,7 +74,7 @@ extension UpstreamMachine {
     }
   }
 
-  private mutating func awaitAdmission(_ handshake: Handshake) {
+  mutating func awaitAdmission(_ handshake: Handshake) {
     var handshake = handshake
     handshake.expected = [.admission]
     state = .handshake(handshake)

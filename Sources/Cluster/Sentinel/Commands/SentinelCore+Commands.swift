@@ -1,9 +1,9 @@
 import TernWire
 
 extension SentinelCore {
-  /// Executes a command from a client of this sentinel's port: SENTINEL, PUBLISH, ROLE, or INFO (only its Sentinel
-  /// section). The reply arrives as `.reply`, after the state that it depends on is saved. The host handles all other
-  /// commands.
+  /// Executes a command from a client of this sentinel's port: SENTINEL, PUBLISH, ROLE, TERN DOCTOR, or INFO (only its
+  /// Sentinel section). The reply arrives as `.reply`, after the state that it depends on is saved. The host handles
+  /// all other commands.
   package mutating func command(_ arguments: [[UInt8]], from client: SentinelClientID, now: Int64) {
     begin(now)
     let name = awaitedName(in: arguments)
@@ -36,8 +36,17 @@ extension SentinelCore {
       guard words.count == 1 else { return Self.error("wrong number of arguments for 'role' command") }
       return .array([Self.bulk("sentinel"), .array(groups.map { Self.bulk($0.name) })])
     case "info": return Self.bulk(informationSection())
+    // The host's table of commands admits no other subcommand.
+    case "tern": return .array(diagnosis.map(Self.bulk))
     default: return Self.error("unknown command '\(printable((words.first ?? "").utf8))'")
     }
+  }
+
+  /// The doctor's lines about all groups. The worst group is first, because scripts read only the first verdict.
+  private var diagnosis: [String] {
+    guard !groups.isEmpty else { return ["UNKNOWN: this sentinel watches no group."] }
+    let diagnoses: [GroupDiagnosis] = groups.map { $0.guardian.diagnosis(context) }
+    return diagnoses.sorted { $0.verdict.rawValue > $1.verdict.rawValue }.flatMap(\.lines)
   }
 
   /// The arity as in COMMAND INFO: the exact number of words, or the minimum if negative.
@@ -47,7 +56,7 @@ extension SentinelCore {
     "slaves": 3, "ckquorum": 3, "info-cache": -3, "master": 3, "set": -5, "masters": 2, "pending-scripts": 2,
     "simulate-failure": -3,
     "is-master-down-by-addr": -6, "sentinels": 3, "get-master-addr-by-name": 3, "primary": 3, "primaries": 2,
-    "is-primary-down-by-addr": -6, "get-primary-addr-by-name": 3,
+    "is-primary-down-by-addr": -6, "get-primary-addr-by-name": 3, "tern-record": 6,
   ]
 
   private mutating func sentinel(_ words: [String], _ arguments: [[UInt8]]) -> RESPValue {
@@ -66,8 +75,8 @@ extension SentinelCore {
     case "is-master-down-by-addr", "is-primary-down-by-addr": return isPrimaryDown(words)
     case "get-master-addr-by-name", "get-primary-addr-by-name":
       guard let g = groupIndex(words[2]) else { return .null }
-      let address = groups[g].successorAddress(now: context.now) ?? groups[g].currentAddress
-      return .array([Self.bulk(context.announced(address)), Self.bulk("\(address.port)")])
+      let address: ServerAddress = primaryForClients(of: groups[g])
+      return .array([Self.bulk(address.host), Self.bulk("\(address.port)")])
     case "reset":
       let matching = groups.indices.filter { Glob.matches(words[2], groups[$0].name) }
       for g in matching {
@@ -121,7 +130,9 @@ extension SentinelCore {
       return groups[g].requestFailover(
         words.count > 3 ? words[3].lowercased() : nil, timeout: words.count > 5 ? words[5] : nil, &context)
     case "ckquorum": return checkQuorum(groups[g])
+    case "tern-record": return groups[g].guardian.answerRecordRequest(Array(words[3...]), &context)
     case "remove":
+      groups[g].guardian.tellRemoval(&context)
       groups[g].event(.warning, "-monitor", .primary, &context)
       groups[g].release(&context)
       groups.remove(at: g)
@@ -155,7 +166,7 @@ extension SentinelCore {
   }
 
   /// Votes go to the log and to other sentinels, so a candidate must look like an id.
-  private static func isIdentifier(_ text: String) -> Bool {
+  static func isIdentifier(_ text: String) -> Bool {
     !text.isEmpty && text.utf8.count <= 64 && text.utf8.allSatisfy { $0 > 0x20 && $0 < 0x7f }
   }
 

@@ -1,3 +1,4 @@
+import TernQuorum
 import TernWire
 
 extension SentinelCore {
@@ -44,6 +45,10 @@ extension SentinelCore {
         add("tern-durability", group.mixedCompany.map { "mixed: \($0)" } ?? "quorum")
         add("tern-members", membership.names.joined(separator: " "))
         add("tern-copies", "\(membership.copies)")
+      } else if group.isGuarded {
+        let members: [String] = group.primary.quorum?.members ?? []
+        add("tern-durability", "auto")
+        add("tern-members", members.map(group.watch.nodes.describe).joined(separator: " "))
       }
     case .replica:
       let replication = instance.replication
@@ -120,6 +125,7 @@ extension SentinelCore {
       "sentinel_running_scripts:\(context.scripts.runningCount)",
       "sentinel_scripts_queue_length:\(context.scripts.jobs.count)",
       "sentinel_simulate_failure_flags:\(context.simulatedFailures.flags)", "\(Self.kindField):1",
+      "\(Self.recordsField):1",
     ]
     for (n, group) in groups.enumerated() {
       let status = group.isObjectivelyDown ? "odown" : group.primary.isSubjectivelyDown ? "sdown" : "ok"

@@ -1,3 +1,4 @@
+import TernQuorum
 import TernWire
 
 extension SentinelConfiguration {
@@ -50,6 +51,7 @@ extension SentinelConfiguration.Master {
     if let membership, !membership.names.isEmpty {
       lines.append(Line("tern-members", [word] + membership.words.map { Line.word($0) }))
     }
+    if let record { lines.append(Line(record: "\(record)", of: word)) }
     for sentinel in knownSentinels {
       lines.append(
         Line("known-sentinel", [word, Line.word(sentinel.host), "\(sentinel.port)", Line.word(sentinel.runID)]))

@@ -1,3 +1,4 @@
+package import TernQuorum
 package import TernWire
 
 /// One `sentinel …` line of a configuration file, already split into words.
@@ -36,6 +37,8 @@ package struct SentinelConfiguration: Hashable, Sendable {
     package var knownSentinels: [KnownSentinel] = []
     /// The last known members of the quorum.
     package var membership: ReportedMembership?
+    /// The elections of a guarded group.
+    package var record: ElectionRecord?
 
     package init(name: String, host: String, port: Int, settings: GroupSettings) {
       self.name = name
@@ -194,7 +197,8 @@ package struct SentinelConfiguration: Hashable, Sendable {
       "client-reconfig-script": 3...3, "auth-pass": 3...3, "auth-user": 3...3, "config-epoch": 3...3,
       "leader-epoch": 3...3,
       "known-slave": 4...4, "known-replica": 4...4, "known-sentinel": 4...5, "rename-command": 4...4,
-      "tern-members": 6...6, "master-reboot-down-after-period": 3...3, "primary-reboot-down-after-period": 3...3,
+      "tern-members": 6...6, "tern-record": 3...3,
+      "master-reboot-down-after-period": 3...3, "primary-reboot-down-after-period": 3...3,
     ]
     guard let count = counts[name], count.contains(words.count) else {
       return "Unrecognized sentinel configuration statement."
@@ -237,6 +241,9 @@ package struct SentinelConfiguration: Hashable, Sendable {
         return "Malformed members of a quorum."
       }
       masters[at].membership = membership
+    case "tern-record":
+      guard let record = ElectionRecord(words[2]) else { return "Malformed record of elections." }
+      masters[at].record = record
     case "known-slave", "known-replica": return takeKnownReplica(words, of: at, mayRepeat: mayRepeat)
     case "known-sentinel": return takeKnownSentinel(words, of: at, mayRepeat: mayRepeat)
     default:

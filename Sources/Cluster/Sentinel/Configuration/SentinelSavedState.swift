@@ -1,3 +1,4 @@
+import TernQuorum
 import TernWire
 
 /// The contents of a sentinel's own state file: the state, in redis-sentinel's words, and after `configured` the lines
@@ -6,8 +7,8 @@ import TernWire
 ///
 /// A sentinel starts with both the configuration and this file. `SentinelConfiguration.restore` merges them:
 ///
-/// - Epochs, votes and lists of members: the later one, so that no vote is given twice, even if one of the two is an
-///   old copy.
+/// - Epochs, votes, records and lists of members: the later one, so that no vote is given twice, even if one of the two
+///   is an old copy.
 /// - The primary's address, and the other known instances: those with the higher config-epoch; if equal, the saved
 ///   ones. The configuration alone would name the first primary for ever.
 /// - Settings that SENTINEL SET and SENTINEL CONFIG SET change: the saved ones, until the user changes the same setting
@@ -49,6 +50,7 @@ package struct SentinelSavedState: Hashable, Sendable {
     }
     state = try SentinelConfiguration(lines: saved, isSaved: true)
     self.configured = try configured.isEmpty ? nil : SentinelConfiguration(lines: configured, isSaved: true)
+    state.takeRecords(from: text)
     state.logLevel = logLevels[false] ?? state.logLevel
     self.configured?.logLevel = logLevels[true] ?? SentinelConfiguration.defaultLogLevel
   }
@@ -91,6 +93,7 @@ extension SentinelConfiguration.Master {
   fileprivate mutating func restore(_ saved: Self, from before: Self?, isCertain: Bool) {
     restoreGroup(saved, from: before, isCertain: isCertain)
     leaderEpoch = max(leaderEpoch, saved.leaderEpoch)
+    if let theirs: ElectionRecord = saved.record { record = record?.merged(with: theirs) ?? theirs }
     guard let theirs = saved.membership else { return }
     if let own = membership, (theirs.version, theirs.historyEpoch) < (own.version, own.historyEpoch) { return }
     membership = theirs

@@ -66,6 +66,15 @@ package struct SentinelDirectiveLine: Hashable, Sendable {
     self.line = (["sentinel", option] + words).joined(separator: " ")
   }
 
+  /// The first words of the line with an `ElectionRecord`. It is a comment to redis-sentinel, which refuses directives
+  /// that it does not know, and must still be able to start from the file.
+  static let recordOption: String = "#sentinel tern-record"
+
+  init(record: String, of master: String) {
+    option = Self.recordOption
+    line = "\(option) \(master) \(record)"
+  }
+
   /// `loglevel`, the only saved directive that does not begin with `sentinel`.
   package init(logLevel: String) {
     option = "loglevel"

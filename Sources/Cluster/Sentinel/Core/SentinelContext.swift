@@ -54,6 +54,11 @@ struct SentinelContext: Sendable {
     if level == .warning, let script { schedule(script, [type, text]) }
   }
 
+  /// Whether a replica's name must be looked up first. The group then discovers it when the answer has arrived.
+  mutating func postponesDiscovery(of replica: ServerAddress, in group: String) -> Bool {
+    isAwaited(replica.host) && names.wait(for: replica.host, .replica(replica, group: group))
+  }
+
   func announced(_ address: SentinelAddress) -> String { address.announced(asHostname: settings.announceHostnames) }
   func announcedWithPort(_ address: SentinelAddress) -> String {
     address.announcedWithPort(asHostname: settings.announceHostnames)

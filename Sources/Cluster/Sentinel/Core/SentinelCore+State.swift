@@ -33,6 +33,7 @@ extension MonitoredGroup {
     master.configEpoch = configEpoch
     master.leaderEpoch = election.leaderEpoch
     master.membership = membership
+    master.record = watch.record
     // A promoted replica is already saved as the primary. The old primary is saved instead of that replica in the list
     // of replicas.
     for replica in replicas {

@@ -1,5 +1,5 @@
 package import TernQuorum
-import TernWire
+package import TernWire
 
 /// A sentinel without I/O: events in, actions out, time and randomness given.
 ///
@@ -160,6 +160,16 @@ package struct SentinelCore: Sendable {
   mutating func touchAll() { for g in groups.indices { groups[g].touch() } }
 
   // MARK: lookup
+
+  /// The name of each monitored group, with the primary that `SENTINEL GET-MASTER-ADDR-BY-NAME` returns for it.
+  package var primaries: [(group: String, address: ServerAddress)] {
+    groups.map { ($0.name, primaryForClients(of: $0)) }
+  }
+
+  func primaryForClients(of group: MonitoredGroup) -> ServerAddress {
+    let address: SentinelAddress = group.successorAddress(now: context.now) ?? group.currentAddress
+    return ServerAddress(host: context.announced(address), port: address.port)
+  }
 
   func groupIndex(_ name: String) -> Int? { groups.firstIndex { $0.name == name } }
 

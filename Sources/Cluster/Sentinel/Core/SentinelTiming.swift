@@ -54,6 +54,13 @@ package struct SentinelTiming: Hashable, Sendable {
   package static let fenceRetryPeriod: Int64 = 500
   /// In a fenced group: how long a sentinel that has voted for another one does not become a candidate.
   package static let fenceTimeout: Int64 = 5000
+  /// How long the other sentinels and the nodes have to send or to store a record of elections.
+  static let recordTimeout: Int64 = 2000
+  /// How long a sentinel leaves a primary's request for an epoch to the one that it has voted for, and how long it
+  /// waits after its own attempt. Writes are waiting, so this is short.
+  static let renewalRetryPeriod: Int64 = 400
+  /// How long a requested handover waits for a replica to become a member.
+  static let postponementMax: Int64 = 10_000
   /// How long a primary may hold back writes while its replica catches up, in one attempt of a planned failover.
   /// Clients also wait for the new address, and the total should stay below a tenth of a second.
   package static let handoverPause: Int64 = 80

@@ -1,3 +1,5 @@
+import TernQuorum
+
 /// A failover that this sentinel leads, or wants to lead.
 ///
 /// ```
@@ -6,6 +8,9 @@
 ///      │            └─▶ handover ──────────────────────────────┘     │   (the primary itself hands over)
 ///      └─▶ fence ─▶ promotion ───────────────────────────────────────┘   (the nodes are members of a quorum)
 /// ```
+///
+/// In a guarded group (`WatchState`), `recall` precedes the fence and `recording` follows it. A renewal has phases of
+/// its own (MonitoredGroup+Renewal.swift).
 ///
 /// Every phase before `reconfiguration` can be aborted: then the old primary is monitored again. From there on the
 /// promoted instance is known to be a primary, and the failover can only be completed.
@@ -18,6 +23,15 @@ package struct Failover: Sendable {
   let startedAt: Int64
   /// The requested time for which the primary may hold back writes, in milliseconds.
   var pause: Int64?
+  /// In a guarded group: the records of the sentinels, from the phase `recall` on.
+  var recollection: Recollection = Recollection()
+  /// Counts the steps of its `Recording`, so that a late reply is not taken for one to the present step.
+  var pollNumber: Int = 0
+  /// In a guarded group: the member that should win.
+  var successor: MemberName?
+  /// The member to which the winner should hand over afterwards, and whether this is such a handover.
+  var followUp: MemberName?
+  var isFollowUp: Bool = false
   package internal(set) var phase = Phase.election
   /// When the phase began.
   var phaseSince: Int64
@@ -42,6 +56,12 @@ package struct Failover: Sendable {
     case handover(Handover)
     /// The members of a quorum are being asked to promise this failover's epoch.
     case fence(FenceRound)
+    /// Asks the other sentinels for their records.
+    case recall(Poll)
+    /// Waits until the primary has stored the epoch of its renewal.
+    case preparation
+    /// Waits until the winner is recorded.
+    case recording(Recording)
     /// Points the other replicas to the promoted instance.
     case reconfiguration(promoted: InstanceID)
     /// It only remains to monitor the promoted instance as the primary.
@@ -49,9 +69,17 @@ package struct Failover: Sendable {
 
     var promoted: InstanceID? {
       switch self {
-      case .election, .selection, .fence: nil
+      case .election, .selection, .fence, .recall, .preparation, .recording: nil
       case .promotionOrder(let id), .promotion(let id), .reconfiguration(let id), .completion(let id): id
       case .handover(let handover): handover.promoted
+      }
+    }
+
+    /// Whether only a group with a quorum has this phase.
+    var isOfQuorum: Bool {
+      switch self {
+      case .fence, .recall, .preparation, .recording: true
+      default: false
       }
     }
 
@@ -74,7 +102,7 @@ package struct Failover: Sendable {
       case .promotionOrder: "send_slaveof_noone"
       case .promotion: "wait_promotion"
       case .handover: "wait_handover"
-      case .fence: "wait_fence"
+      case .fence, .recall, .preparation, .recording: "wait_fence"
       case .reconfiguration: "reconf_slaves"
       case .completion: "update_config"
       }
@@ -95,6 +123,8 @@ package enum FailoverMode: Hashable, Sendable {
   /// The primary is up, but a member cannot follow any leader before it is fenced into a new epoch. If all data are
   /// equal, the primary stays.
   case inclusion
+  /// The primary is up and stays, but has asked for a new epoch. Nothing is fenced.
+  case renewal
   /// SENTINEL FAILOVER without the primary's help: the sentinels need not agree that it is down.
   case requested
   /// SENTINEL FAILOVER … COORDINATED: a healthy primary hands over its role.
@@ -108,7 +138,7 @@ package enum FailoverMode: Hashable, Sendable {
   /// members of a quorum are fenced into an epoch, which only one sentinel may use.
   func needsVotes(fencing: Bool) -> Bool {
     switch self {
-    case .automatic, .inclusion, .resignation: true
+    case .automatic, .inclusion, .renewal, .resignation: true
     case .requested, .coordinated: fencing
     case .forced: false
     }
@@ -117,7 +147,7 @@ package enum FailoverMode: Hashable, Sendable {
   /// The primary is up, and can take part.
   var isPlanned: Bool { self == .coordinated || self == .resignation || self == .inclusion }
   /// The failover must result in another primary.
-  var passesPrimaryBy: Bool { self != .automatic && self != .inclusion }
+  var passesPrimaryBy: Bool { self != .automatic && self != .inclusion && self != .renewal }
   /// Requested with SENTINEL FAILOVER.
   var isByCommand: Bool { self == .requested || self == .coordinated || self == .forced }
 }

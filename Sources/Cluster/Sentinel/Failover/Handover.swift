@@ -22,6 +22,8 @@ struct Succession: Sendable {
   /// The successor that the primary has reported, and how long this report is trusted.
   var successor: (id: InstanceID, until: Int64)?
 
+  /// The primary's INFO has news.
+  static let lookRequest: [UInt8] = Array("tern-look".utf8)
   /// `tern-handover,<run id>`
   static let resignationPrefix = Array("tern-handover,".utf8)
   /// `tern-successor,<run id>,<host>,<port>`

@@ -6,7 +6,7 @@ extension MonitoredGroup {
   /// Whether the primary is down, has asked for a successor, or leads an epoch that some member cannot join.
   private func isFailoverNeeded(_ context: SentinelContext) -> Bool {
     guard !context.settings.ownGroup.membersElect else { return false }
-    return isObjectivelyDown || isResigning(context) || stuckMember(context) != nil
+    return isObjectivelyDown || isResigning(context) || stuckMember(context) != nil || guardian.isRenewalWanted(context)
   }
 
   /// Becomes a candidate if a failover is needed and nothing prevents it. The reason for a refusal is logged once.
@@ -39,7 +39,9 @@ extension MonitoredGroup {
   func nextCandidacy(_ context: SentinelContext) -> Int64 {
     var next = Earliest()
     for replica in replicas { if let since = replica.member.stuckSince { next.after(since, stuckWait(context)) } }
+    if let postponed: PostponedFailover = watch.postponed { next.at(postponed.until) }
     guard isFailoverNeeded(context) else { return next.time }
+    if watch.renewsAfter > context.now { next.at(watch.renewsAfter) }
     let delay = retryDelay(context)
     if let latest = election.latestAttempt, context.now - latest < delay { next.at(latest, delay) }
     if let candidacy = election.candidacy { next.at(candidacy) }
@@ -49,6 +51,7 @@ extension MonitoredGroup {
   private mutating func becomeCandidate(_ context: inout SentinelContext) -> Bool {
     guard !isObjectivelyDown else { return startFailover(.automatic, &context) }
     if isResigning(context) { return startFailover(.resignation, &context) }
+    if guardian.isRenewalWanted(context) { return startFailover(.renewal, &context) }
     if let stuck = stuckMember(context), let quorum = self[stuck].quorum {
       let why =
         quorum.promise == 0
@@ -68,6 +71,9 @@ extension MonitoredGroup {
 
   /// Whether the latest attempt was too recent. This does not apply if the primary wants to be replaced.
   private mutating func mustWait(_ context: inout SentinelContext) -> Bool {
+    if !isObjectivelyDown, !isResigning(context), guardian.isRenewalWanted(context) {
+      return context.now < watch.renewsAfter
+    }
     let delay = retryDelay(context)
     guard !isResigning(context), let latest = election.latestAttempt, context.now - latest < delay else { return false }
     if election.delayLoggedFor != latest {
@@ -111,9 +117,12 @@ extension MonitoredGroup {
         authorize it
         """
     }
-    if membership == nil, let silent = reachable.first(where: { context.links[$0.link]?.kind == .unknown }) {
+    if membership == nil, !isGuarded, let silent = reachable.first(where: { context.links[$0.link]?.kind == .unknown })
+    {
       return "the sentinel \(context.announcedWithPort(silent.address)) has not reported its view of the group yet"
     }
+    // A renewal needs no member but the primary.
+    guard isObjectivelyDown || isResigning(context) || !guardian.isRenewalWanted(context) else { return nil }
     return fences(context) ? fenceObjection(context) : nil
   }
 

@@ -49,9 +49,10 @@ extension MonitoredGroup {
 
   /// Postpones this sentinel's own failover attempt, because another sentinel has its vote or a majority, and needs
   /// time to finish.
-  private mutating func leaveToOther(_ context: inout SentinelContext) {
+  mutating func leaveToOther(_ context: inout SentinelContext) {
     election.latestAttempt = context.now + context.random.below(SentinelTiming.desynchronizationMax)
     election.votedForOtherAt = context.now
+    watch.renewsAfter = context.now + SentinelTiming.renewalRetryPeriod
   }
 
   func raiseEpoch(to epoch: UInt64, _ context: inout SentinelContext) {
@@ -68,9 +69,11 @@ extension MonitoredGroup {
     let leader = electedLeader(in: epoch, &context)
     let isFencing = fences(context)
     if leader == context.settings.myID || !failover.mode.needsVotes(fencing: isFencing) {
-      event(.warning, "+elected-leader", .primary, &context)
       election.splitVotes = 0
+      if failover.mode == .renewal { return guardian.beginRenewal(failover, &context) }
+      event(.warning, "+elected-leader", .primary, &context)
       if context.simulatedFailures.crashesAfterElection { return simulateCrash(&context) }
+      if isGuarded { return guardian.beginRecall(&context) }
       if isFencing { return beginFence(failover, &context) }
       enter(.selection, context)
       return event(.warning, "+failover-state-select-slave", .primary, &context)
@@ -89,7 +92,8 @@ extension MonitoredGroup {
   }
 
   func electionTimeout(_ context: SentinelContext) -> Int64 {
-    min(context.timing.electionTimeout, settings.failoverTimeout)
+    guard failover?.mode != .renewal else { return SentinelTiming.recordTimeout }
+    return min(context.timing.electionTimeout, settings.failoverTimeout)
   }
 
   /// The winner in `epoch`. More than half of all known sentinels, and at least `quorum`, must have voted for it.

@@ -8,7 +8,9 @@ extension MonitoredGroup {
   mutating func startFailover(_ mode: FailoverMode, pause: Int64? = nil, _ context: inout SentinelContext) -> Bool {
     // Members refuse an epoch unless it exceeds all that they have promised. This sentinel may not remember the highest
     // one.
-    let promised = fences(context) ? nodes.compactMap { self[$0].quorum?.promise }.max() ?? 0 : 0
+    let known: [UInt64] = nodes.compactMap { self[$0].quorum.map { max($0.promise, $0.highestEpoch) } }
+    let left: [UInt64] = nodes.compactMap { self[$0].member.offer?.leftEpoch }
+    let promised: UInt64 = fences(context) || mode == .renewal ? (known + left + [watch.epoch]).max() ?? 0 : 0
     let latest = max(context.currentEpoch, promised)
     guard latest < SentinelEpoch.max else { return false }
     // A forced failover may lose acknowledged writes, so it skips epochs as a recovery does.
@@ -16,11 +18,13 @@ extension MonitoredGroup {
     context.currentEpoch = min(latest + step, SentinelEpoch.max)
     var failover = Failover(epoch: context.currentEpoch, mode: mode, now: context.now)
     failover.pause = pause
+    if mode == .resignation { failover.successor = primary.member.offer?.successor }
     self.failover = failover
     election.candidacy = nil
     context.saveState()
     event(.warning, "+new-epoch", "\(context.currentEpoch)", &context)
-    event(.warning, "+try-failover", .primary, &context)
+    event(
+      mode == .renewal ? .notice : .warning, mode == .renewal ? "+try-renewal" : "+try-failover", .primary, &context)
     election.latestAttempt = context.now + context.random.below(SentinelTiming.desynchronizationMax)
     wantReplicaInfo()
     return true
@@ -40,6 +44,11 @@ extension MonitoredGroup {
         "-failover-abort-slave-timeout", because: "the selected replica did not become a master in time", &context)
     case .handover(let handover): monitorHandover(handover, failover, &context)
     case .fence(let round): fenceMembers(round, failover, &context)
+    case .recall(let poll): guardian.awaitRecollections(poll, failover, &context)
+    case .preparation:
+      guard context.now - failover.phaseSince > SentinelTiming.recordTimeout else { return }
+      abortFailover("-failover-abort-no-quorum", because: "the master has not stored the epoch in time", &context)
+    case .recording(let recording): guardian.awaitStep(of: recording, failover, &context)
     case .reconfiguration(let promoted): reconfigureReplicas(promoted, failover, &context)
     case .completion: break
     }
@@ -59,6 +68,7 @@ extension MonitoredGroup {
     case .fence(let round):
       next.at(round.nextStep(now: context.now))
       next.after(since, fenceTimeout(context))
+    case .recall, .preparation, .recording: next.after(since, SentinelTiming.recordTimeout)
     case .reconfiguration:
       next.after(since, settings.failoverTimeout)
       for case .sent(let at) in replicas.lazy.map(\.reconfiguration) {
@@ -83,6 +93,7 @@ extension MonitoredGroup {
     _ type: String, because reason: String, isShown: Bool = false, _ context: inout SentinelContext
   ) {
     guard let failover else { return }
+    guard failover.mode != .renewal else { return guardian.abortRenewal(because: reason, &context) }
     context.log(.notice, "Failover of master \(name) aborted: \(reason)")
     event(.warning, type, .primary, isShown ? " #\(reason)" : "", &context)
     self.failover = nil

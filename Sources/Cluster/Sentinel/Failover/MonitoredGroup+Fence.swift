@@ -43,8 +43,8 @@ extension MonitoredGroup {
     self.failover?.phase = .fence(round)
     guard context.now >= until || !round.preparations.values.contains(.awaited) else { return }
     let ready = round.preparations.values.count { $0 == .done }
-    let membership = counting(round)
-    let needed = membership.answersNeeded
+    let membership: QuorumMembership = guardian.watchedReport(of: .primary)?.membership ?? counting(round)
+    let needed: Int = isGuarded ? max(1, membership.names.count - 1) : membership.answersNeeded
     guard ready >= needed else {
       let reason =
         "\(ready) of \(membership.names.count) members have written epoch \(epoch) down in time, \(needed) needed"
@@ -96,7 +96,9 @@ extension MonitoredGroup {
   private func fence(
     _ ref: InstanceRef, _ round: inout FenceRound, _ failover: Failover, _ context: inout SentinelContext
   ) {
-    guard isMember(ref, context), round[self[ref].id] == nil else { return }
+    // A primary that has lost its directory is no member, but must stop taking writes.
+    let mustStop: Bool = isGuarded && ref == .primary && primary.member.offer != nil
+    guard isMember(ref, context) || mustStop, round[self[ref].id] == nil else { return }
     let released = round.released ?? (context.plants.has(.claimsRelease) ? primary.quorum?.epoch ?? 0 : 0)
     let words = ["TERN", "FENCE", "\(failover.epoch)"] + (released > 0 ? ["RELEASED", "\(released)"] : [])
     guard send(words, to: ref, .fence(epoch: failover.epoch), &context) else { return }
@@ -105,6 +107,7 @@ extension MonitoredGroup {
   }
 
   private mutating func decide(_ round: FenceRound, _ failover: Failover, _ context: inout SentinelContext) {
+    guard !isGuarded else { return guardian.decideGuarded(round, failover, &context) }
     let membership = counting(round)
     let choice = Election<InstanceID>.choose(
       candidates(round, context), members: membership.names.count, copies: membership.copies,
@@ -158,7 +161,7 @@ extension MonitoredGroup {
   }
 
   /// The members have promised an epoch without a leader. The group has no leader until another round succeeds.
-  private mutating func abortFence(_ round: FenceRound, _ reason: String, _ context: inout SentinelContext) {
+  mutating func abortFence(_ round: FenceRound, _ reason: String, _ context: inout SentinelContext) {
     for entry in round.entries {
       guard let ref = ref(of: entry.id) else { continue }
       switch entry.reply {
@@ -178,27 +181,8 @@ extension MonitoredGroup {
     guard let ref = ref(of: id) else {
       return abortFence(FenceRound(asksFrom: context.now), "the chosen member is gone", &context)
     }
-    let epoch = failover.epoch
-    let reason =
-      switch grounds {
-      case .quorum: "history epoch \(answer.position.historyEpoch), offset \(answer.position.offset)"
-      case .firstStart: "first start, all members are blank"
-      case .disaster: "too few members remember for certain; writes since the last sync to disk may be lost"
-      case .forced: "forced; acknowledged writes may be lost"
-      }
-    event(.warning, "+selected-slave", ref, " #\(reason)", &context)
-    if self[ref].replication.priority == 0 {
-      context.log(.warning, "\(describe(ref, context)) has priority 0 but the most data, and is promoted")
-    }
-    enter(.promotion(id), context)
-    let words = [
-      "TERN", "PROMOTE", "\(epoch)", "\(answer.position.historyEpoch)", "\(answer.position.offset)", "\(answer.boots)",
-    ]
-    guard send(words, to: ref, .promotion(epoch: epoch), &context) else {
-      return abortFailover(
-        "-failover-abort-slave-timeout", because: "the connection to the chosen member is lost", &context)
-    }
-    event(.notice, "+failover-state-wait-promotion", ref, &context)
+    guardian.announceSelection(of: ref, answer, grounds: grounds, &context)
+    guardian.orderToLead(ref, by: answer.promotionOrder(epoch: failover.epoch), failover, &context)
   }
 
   // MARK: answers
@@ -214,7 +198,7 @@ extension MonitoredGroup {
     if let answer = FenceAnswer(value) {
       round[id] = .answered(answer)
       // Lists from redis.conf are compared when the winner is chosen, unless there is a newer one.
-      if max(answer.membership.version, membership?.version ?? .configured) > .configured {
+      if answer.member == nil, max(answer.membership.version, membership?.version ?? .configured) > .configured {
         learnMembership(.init(answer.membership, historyEpoch: answer.position.historyEpoch), &context)
         meetMembers(&context)
       }
@@ -245,7 +229,7 @@ extension MonitoredGroup {
   }
 
   /// `-STALEEPOCH … promise is P`: the next round must use a higher epoch.
-  private func takeStaleEpoch(_ value: RESPValue, _ context: inout SentinelContext) {
+  func takeStaleEpoch(_ value: RESPValue, _ context: inout SentinelContext) {
     guard let text = value.text, text.hasPrefix("STALEEPOCH"), let last = text.split(separator: " ").last,
       let promise = SentinelEpoch.parse(String(last)), promise > context.currentEpoch
     else { return }
@@ -279,6 +263,7 @@ extension MonitoredGroup {
       context.log(
         .warning, "\(describe(ref, context)) refused to follow: \(printable((value.text ?? "").utf8.prefix(200)))")
     }
+    if !value.isError { guardian.rewriteConfiguration(of: ref, &context) }
     // If it refuses, the others do not wait for it.
     guard isAwaited else { return }
     self[ref].reconfiguration = .done

@@ -59,7 +59,7 @@ extension MonitoredGroup {
   func isPrimaryPaused(_ context: SentinelContext) -> Bool {
     switch failover?.phase {
     case .handover: true
-    case .fence, .promotion: failover?.mode.isPlanned == true && fences(context)
+    case .fence, .recording, .promotion: failover?.mode.isPlanned == true && fences(context)
     default: false
     }
   }

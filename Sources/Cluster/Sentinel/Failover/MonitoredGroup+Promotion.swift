@@ -1,3 +1,4 @@
+import TernQuorum
 import TernWire
 
 /// Promotion as in Redis: the best replica gets SLAVEOF NO ONE, and its INFO shows when it has become a primary.
@@ -11,6 +12,11 @@ extension MonitoredGroup {
   // MARK: selection
 
   mutating func selectReplica(_ failover: Failover, _ context: inout SentinelContext) {
+    // The INFO of a replica may only now have shown that the group has a quorum.
+    guard !isGuarded || failover.mode == .forced else {
+      return abortFailover(
+        "-failover-abort-no-quorum", because: "the master has a quorum, which needs a fence", &context)
+    }
     // Offsets from before the failover may be seconds old. Newer ones were requested at its start.
     let awaitsInfo = replicas.contains { replica in
       !replica.isSubjectivelyDown && context.links[replica.link]?.isUsable == true
@@ -98,6 +104,7 @@ extension MonitoredGroup {
   /// From here on, clients get its address, with this sentinel's epoch.
   mutating func promotionSeen(_ ref: InstanceRef, _ context: inout SentinelContext) {
     guard let failover else { return }
+    guard failover.mode != .renewal else { return guardian.completeRenewal(failover, &context) }
     let (old, new) = (primary.address, self[ref].address)
     configEpoch = failover.epoch
     enter(.reconfiguration(promoted: self[ref].id), context)
@@ -111,10 +118,12 @@ extension MonitoredGroup {
     if fences(context) {
       // No write is acknowledged before the others follow. The leader of the epoch is already on the members' disks.
       orderReplicas(to: ref, &context)
+      guardian.rewriteConfiguration(of: ref, &context)
       if ref != .primary { dismissPrimary(for: new, failover, &context) }
       context.outbox.releaseStaged()
     }
     context.saveState()
+    if let successor: MemberName = failover.followUp { guardian.postponeHandover(to: successor, pause: nil, context) }
     if ref == .primary {
       // Its earlier reports are outdated. Until its next INFO they would cause another election.
       primary.member.idleSince = nil

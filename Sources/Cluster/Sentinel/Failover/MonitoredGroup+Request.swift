@@ -7,7 +7,18 @@ extension MonitoredGroup {
   mutating func requestFailover(_ option: String?, timeout: String?, _ context: inout SentinelContext) -> RESPValue {
     let pause = timeout.map { SentinelConfiguration.milliseconds($0) ?? 0 }
     guard pause.map({ $0 > 0 }) ?? true else { return SentinelCore.error("timeout is not a positive integer") }
-    guard !isFailoverInProgress else { return .error(Array("INPROG Failover already in progress".utf8)) }
+    let isRenewing: Bool = failover?.mode == .renewal
+    guard !isFailoverInProgress || isRenewing, watch.postponed == nil || option == "force" else {
+      return .error(Array("INPROG Failover already in progress".utf8))
+    }
+    let leads: Bool = isGuarded && primary.quorum?.state == .leader && handoverObjection(context) == nil
+    if leads || isRenewing, option != "force" {
+      if let error: String = guardian.requestGuardedHandover(pause: pause, &context) {
+        return .error(Array(error.utf8))
+      }
+      context.log(.warning, "Executing user requested FAILOVER of '\(name)'")
+      return SentinelCore.ok
+    }
     guard context.currentEpoch < SentinelEpoch.max else { return SentinelCore.error("the epoch cannot be raised") }
     let isFencing = fences(context)
     // Without fencing, a primary that is passed by goes on acknowledging writes for seconds.

@@ -60,15 +60,16 @@ extension MonitoredGroup {
     with(ref) { instance in
       guard let link = context.links[instance.link] else { return .max }
       var next = Earliest()
+      let hasQuorum: Bool = membership != nil || isGuarded
       if !instance.isSubjectivelyDown {
         if let ping = link.activePing { next.after(ping, settings.downAfter) }
         if ref == .primary {
           if instance.info.role == .replica {
             next.after(instance.info.roleSince, settings.downAfter + roleGrace(context))
           }
-          if let since = instance.member.idleSince, membership != nil { next.after(since, idleGrace(context)) }
+          if let since = instance.member.idleSince, hasQuorum { next.after(since, idleGrace(context)) }
           if let since = instance.down.rebootSince { next.after(since, settings.rebootDownAfter) }
-          if let since = link.loss.refusedSince, membership != nil { next.after(since, SentinelTiming.refusalTimeout) }
+          if let since = link.loss.refusedSince, hasQuorum { next.after(since, SentinelTiming.refusalTimeout) }
         }
       }
       let timing = context.timing

@@ -21,11 +21,8 @@ extension MonitoredGroup {
         lineage.remember(report.histories)
         forgotten = nil
       }
-      for endpoint in report.replicas {
-        if !context.isAwaited(endpoint.host) || !context.names.wait(for: endpoint.host, .replica(endpoint, group: name))
-        {
-          discoverReplica(endpoint, &context)
-        }
+      for endpoint in report.replicas where !context.postponesDiscovery(of: endpoint, in: name) {
+        discoverReplica(endpoint, &context)
       }
     }
     self[ref].replication.linkDownTime = report.primaryLink.downTime

@@ -15,6 +15,7 @@ extension MonitoredGroup {
     configEpoch = master.configEpoch
     election.leaderEpoch = master.leaderEpoch
     membership = master.membership
+    watch.record = master.record
     for known in master.knownReplicas { addReplica(context.address(host: known.host, port: known.port), &context) }
     for known in master.knownSentinels {
       addSentinel(context.address(host: known.host, port: known.port), runID: known.runID, &context)

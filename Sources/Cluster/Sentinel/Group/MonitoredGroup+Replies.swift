@@ -8,6 +8,7 @@ extension MonitoredGroup {
   ) {
     switch purpose {
     case .info:
+      self[ref].member.refusesLogin = value.isError && value.text?.hasPrefix("NOAUTH") == true
       if let info = value.bytes { return takeInfo(info, of: ref, &context) }
       logError(value, to: "INFO", from: ref, &context)
       // Asked again after a second, as an immediate retry would be refused, too.
@@ -24,10 +25,12 @@ extension MonitoredGroup {
     case .preparation(let epoch): takePreparation(value, of: ref, epoch: epoch, &context)
     case .fence(let epoch): takeFence(value, of: ref, epoch: epoch, &context)
     case .promotion(let epoch): takePromotion(value, of: ref, epoch: epoch, &context)
+    case .record(let epoch, let step): guardian.takeRecordReply(value, of: self[ref].id, epoch: epoch, step: step)
+    case .renewal(let epoch): guardian.takeRenewalPreparation(value, epoch: epoch, &context)
     case .follow: takeFollow(value, of: ref, &context)
     case .handover: takeHandover(value, &context)
     case .unattended(let what): logError(value, to: what, from: ref, &context)
-    case .ping, .kind: break
+    case .ping, .kind, .rewrite: break
     }
   }
 
@@ -36,7 +39,11 @@ extension MonitoredGroup {
     let id = link(of: ref)
     guard case .error(let line) = value, context.links[id]?.commands?.isErrorLogged == false else { return }
     context.links[id]?.commands?.isErrorLogged = true
-    context.log(.notice, "\(describe(ref, context)) answers \(what) with: \(printable(line))")
+    let news: String = "\(describe(ref, context)) answers \(what) with: \(printable(line))"
+    guard line.starts(with: "NOAUTH".utf8), nodes.contains(ref), settings.authPass == nil else {
+      return context.log(.notice, news)
+    }
+    context.log(.warning, "\(news) This sentinel has no password for it: set 'sentinel auth-pass \(name) PASSWORD'")
   }
 
   /// An instance that is busy with a script replies to PING, but does not serve its clients.
@@ -69,6 +76,7 @@ extension MonitoredGroup {
         // Allows another request if the connection returns in time.
         round.preparations[reply.instance] = nil
         failover?.phase = .fence(round)
+      case .record(let epoch, let step): guardian.takeRecordReply(nil, of: reply.instance, epoch: epoch, step: step)
       // The next INFO shows whether the primary has complied.
       case .handover: acceptHandover()
       default: break

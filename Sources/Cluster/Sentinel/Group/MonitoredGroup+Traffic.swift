@@ -39,7 +39,7 @@ extension MonitoredGroup {
       context.links[id]?.commands?.localHost = localHost
       for arguments in authentication(ref, context) { send(arguments, to: ref, .unattended(what: "AUTH"), &context) }
       send(["CLIENT", "SETNAME", "\(clientName)-cmd"], to: ref, .unattended(what: "CLIENT SETNAME"), &context)
-      if membership != nil, ref.isNode {
+      if membership != nil || isGuarded, ref.isNode {
         let isSent = send(Self.unheldOrder, to: ref, .unattended(what: "CLIENT DURABILITY"), &context)
         context.links[id]?.commands?.isUnheld = isSent
       }
@@ -50,10 +50,8 @@ extension MonitoredGroup {
       context.links[id]?.lastSubscriptionActivity = now
       for arguments in authentication(ref, context) { context.emit(.send(connection, arguments)) }
       context.emit(.send(connection, encoded(["CLIENT", "SETNAME", "\(clientName)-pubsub"])))
-      if membership != nil {
-        context.links[id]?.subscription?.isUnheld = true
-        context.emit(.send(connection, encoded(Self.unheldOrder)))
-      }
+      // A subscriber cannot send this later. It also tells a node that this sentinel can give it epochs.
+      context.emit(.send(connection, encoded(Self.unheldOrder)))
       context.emit(.send(connection, encoded(["SUBSCRIBE", HelloMessage.channel])))
     }
   }

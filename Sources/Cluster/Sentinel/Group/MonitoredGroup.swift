@@ -1,3 +1,5 @@
+package import TernQuorum
+
 /// A state machine for one monitored primary, with its replicas and the other sentinels that monitor it.
 ///
 /// `run` does everything that is due, and determines when it must run again. A group either monitors its primary or
@@ -23,8 +25,9 @@ package struct MonitoredGroup: Sendable {
   var refusal: String?
   var succession = Succession()
 
-  /// nil as long as no node of the group reports a quorum.
+  /// nil as long as no node of the group reports a quorum with a list of members.
   var membership: ReportedMembership?
+  var watch: WatchState = WatchState()
   /// The latest logged reason why a group with a quorum is treated as one without.
   var mixedCompany: String?
 
@@ -38,6 +41,8 @@ package struct MonitoredGroup: Sendable {
   }
 
   package var isObjectivelyDown: Bool { objectiveDown.isDown }
+  /// This sentinel's record of the elections of a guarded group.
+  package var record: ElectionRecord? { watch.record }
   package var isFailoverInProgress: Bool { failover != nil }
   /// The value of `failover-state` in SENTINEL MASTER.
   package var failoverState: String { failover?.phase.word ?? "none" }
@@ -51,12 +56,12 @@ package struct MonitoredGroup: Sendable {
   mutating func run(_ context: inout SentinelContext) {
     var next = Int64.max
     // If all instances answer, a failover passes through most of its phases at once. It has fewer phases than this.
-    for _ in 0..<8 {
+    for _ in 0..<12 {
       let before = failover?.phase
       next = attend(.primary, &context)
       if !context.isTilted {
         checkObjectivelyDown(&context)
-        let isCandidate = startFailoverIfNeeded(&context)
+        let isCandidate: Bool = guardian.resumeHandover(&context) || startFailoverIfNeeded(&context)
         advanceFailover(&context)
         askOthers(isForced: isCandidate, &context)
       }

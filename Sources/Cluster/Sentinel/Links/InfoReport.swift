@@ -21,8 +21,10 @@ package struct InfoReport: Hashable, Sendable {
   package var handover: String?
   /// Whether it is a Tern node.
   package var isTern = false
-  /// nil for a node that runs without `tern-durability quorum`.
+  /// nil for a node without a quorum.
   package var quorum: QuorumReport?
+  /// nil unless the node has `tern-durability auto`.
+  package var offer: QuorumOffer?
 
   /// A replica's link to its primary. Missing values are nil.
   package struct PrimaryLink: Hashable, Sendable {
@@ -49,6 +51,7 @@ package struct InfoReport: Hashable, Sendable {
       }
     }
     if quorumLines.isQuorum { quorum = quorumLines.report }
+    offer = quorumLines.offer
   }
 
   /// Whether a line may be relevant, by its first two letters. This saves creating strings for nine of ten lines. All

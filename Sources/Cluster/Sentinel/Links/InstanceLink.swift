@@ -18,7 +18,13 @@ struct PendingReply: Hashable, Sendable {
     case preparation(epoch: UInt64)
     case fence(epoch: UInt64)
     case promotion(epoch: UInt64)
+    /// A request about the record of an election, to a sentinel or a node.
+    case record(epoch: UInt64, step: Int)
+    /// The primary prepares a new epoch.
+    case renewal(epoch: UInt64)
     case follow
+    /// CONFIG REWRITE, which fails on a node without a configuration file. That node has saved its role by itself.
+    case rewrite
     /// FAILOVER, to a primary.
     case handover
     /// INFO of another sentinel, which shows whether it is a Tern sentinel.
@@ -66,6 +72,8 @@ struct InstanceLink: Sendable {
   /// The time of the latest answered ping, in milliseconds.
   var roundTrip: Int64 = 0
   var kind = SentinelKind.unknown
+  /// The sentinel at the other end takes part in the elections of guarded groups.
+  var keepsRecords: Bool = false
   var loss = LinkLoss()
 
   init(user: String, sentinelID: String?, now: Int64) {

@@ -7,9 +7,19 @@ extension SentinelCore {
   mutating func takeHello(_ payload: [UInt8]) {
     guard let hello = HelloMessage(payload), hello.runID != context.settings.myID, let g = groupIndex(hello.group)
     else { return }
+    // A replica that catches up replays old messages, among them those that this sentinel has sent under a former id.
+    guard !announces(host: hello.host, port: hello.port, in: groups[g]) else { return }
     if let name = groups[g].awaitedName(in: hello, &context), context.names.wait(for: name, .hello(payload)) { return }
     guard let sentinel = meet(hello, g) else { return }
     groups[g].takeHello(hello, from: sentinel, &context)
+  }
+
+  /// Whether this sentinel's own hello messages name this address.
+  private func announces(host: String, port: Int, in group: MonitoredGroup) -> Bool {
+    let own = context.settings
+    guard port == (own.announcePort > 0 ? own.announcePort : own.port) else { return false }
+    if let announced: String = own.announceIP { return host == announced }
+    return group.nodes.contains { context.links[group.link(of: $0)]?.commands?.localHost == host }
   }
 
   /// The position of the sentinel that sent the hello. A new sentinel is added, and one with a changed address is

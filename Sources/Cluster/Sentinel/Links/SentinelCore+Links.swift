@@ -90,6 +90,7 @@ extension SentinelCore {
       return
     }
     context.links[id]?.kind = text.contains("\(Self.kindField):1") ? .fencing : .notFencing
+    context.links[id]?.keepsRecords = text.contains("\(Self.recordsField):1")
     takeMemberships(text, id)
     for name in context.links[id]?.users ?? [] { if let g = groupIndex(name) { groups[g].noteCompany(&context) } }
   }
@@ -97,6 +98,9 @@ extension SentinelCore {
   /// A field in INFO's Sentinel section: this sentinel asks the members of a quorum for their promises before it
   /// promotes one.
   static let kindField = "sentinel_tern_fencing"
+
+  /// A field in INFO's Sentinel section: this sentinel keeps an `ElectionRecord` for each guarded group.
+  static let recordsField: String = "sentinel_tern_records"
 
   /// Handles what another sentinel knows about common groups.
   mutating func takeMemberships(_ information: String, _ id: LinkID) {
@@ -133,6 +137,10 @@ extension SentinelCore {
       fields[1].bytes == Array(HelloMessage.channel.utf8),
       let payload = fields[2].bytes
     else { return }
+    guard payload != Succession.lookRequest else {
+      for g in groups.indices where groups[g].primary.link == id { groups[g].guardian.takeLookRequest(context) }
+      return
+    }
     let isResignation = payload.starts(with: Succession.resignationPrefix)
     guard isResignation || payload.starts(with: Succession.successorPrefix) else { return takeHello(payload) }
     for g in groups.indices where groups[g].primary.link == id {

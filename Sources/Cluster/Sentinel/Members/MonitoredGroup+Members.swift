@@ -63,7 +63,9 @@ extension MonitoredGroup {
     // A member without a promise is new or has lost its disk. It cannot follow before it is fenced. If it is still to
     // be added, the operator fences it, since a new epoch would not include it, and would cost the group its leader for
     // nothing.
-    guard quorum.promise <= leader.epoch, quorum.promise > 0 else {
+    // In a guarded group, the leader asks for a later epoch by itself when such a node tries to follow it.
+    let mayFollow: Bool = isGuarded || quorum.promise <= leader.epoch && quorum.promise > 0
+    guard mayFollow else {
       replicas[r].member.stuckSince =
         isMember(.replica(r), context) ? replicas[r].member.stuckSince ?? context.now : nil
       return
@@ -71,7 +73,9 @@ extension MonitoredGroup {
     replicas[r].member.stuckSince = nil
     if quorum.state == .follower, quorum.epoch == leader.epoch { return }
     if let latest = replicas[r].member.lastFollowSent, context.now - latest < SentinelTiming.followPeriod { return }
-    guard sendFollow(primary.address, to: .replica(r), epoch: leader.epoch, &context) else { return }
+    guard sendFollow(primary.address, to: .replica(r), epoch: max(leader.epoch, quorum.promise), &context) else {
+      return
+    }
     event(.notice, quorum.state == .leader ? "+convert-to-slave" : "+fix-slave-config", .replica(r), &context)
   }
 

@@ -4,10 +4,11 @@ import TernWire
 /// Groups with a quorum: their members, and whether fencing is possible.
 extension MonitoredGroup {
   /// Whether failovers of this group use fencing and epochs. Otherwise Redis's rules apply.
-  func fences(_ context: SentinelContext) -> Bool { membership != nil && companion(context) == nil }
+  func fences(_ context: SentinelContext) -> Bool { isGuarded || membership != nil && companion(context) == nil }
 
   /// Whether to ask the instance for promises, as it reports that it is part of the quorum.
   func isMember(_ ref: InstanceRef, _ context: SentinelContext) -> Bool {
+    guard !isGuarded else { return guardian.watchedReport(of: ref) != nil }
     guard let membership, with(ref, { $0.quorum.map { !$0.isLearner } ?? false }) else { return false }
     return membership.names.isEmpty || membership.names.contains { isNamed($0, self[ref], context) }
   }
@@ -57,25 +58,24 @@ extension MonitoredGroup {
 
   mutating func takeQuorum(_ report: InfoReport, of ref: InstanceRef, _ context: inout SentinelContext) {
     self[ref].quorum = report.quorum
+    guardian.takeWatchReport(report, of: ref, &context)
+    if report.offer != nil { stayUnheld(ref, &context) }
+    if ref == .primary {
+      let leads: Bool = report.quorum.map { $0.state == .leader } ?? !isGuarded
+      primary.member.idleSince = leads ? nil : primary.member.idleSince ?? context.now
+      touch()
+    }
     guard let quorum = report.quorum else {
-      if ref == .primary { primary.member.idleSince = nil }
       forgetMembership(&context)
       return noteCompany(&context)
     }
-    if !quorum.isLearner || quorum.membersVersion > .configured {
+    if !quorum.isWatched, !quorum.isLearner || quorum.membersVersion > .configured {
       learnMembership(.init(quorum.membership, historyEpoch: quorum.historyEpoch), &context)
     }
     noteCompany(&context)
     if quorum.promise > context.currentEpoch { raiseEpoch(to: quorum.promise, &context) }
     stayUnheld(ref, &context)
     meetMembers(&context)
-    guard ref == .primary else { return }
-    if quorum.state == .leader {
-      primary.member.idleSince = nil
-    } else if primary.member.idleSince == nil {
-      primary.member.idleSince = context.now
-      touch()
-    }
   }
 
   /// As in Raft, the newest data determine the members. If a leader did not bring a change to a majority, the next
@@ -105,17 +105,13 @@ extension MonitoredGroup {
   }
 
   /// A leader holds replies until a quorum has the data, and a hello message is a write. Connections from before the
-  /// node was known as a member are changed now. A subscribed one accepts no commands, so it is opened again.
+  /// node was known as a member are changed now.
   private func stayUnheld(_ ref: InstanceRef, _ context: inout SentinelContext) {
     let id = link(of: ref)
     if context.links[id]?.commands?.isUnheld == false,
       send(Self.unheldOrder, to: ref, .unattended(what: "CLIENT DURABILITY"), &context)
     {
       context.links[id]?.commands?.isUnheld = true
-    }
-    if context.links[id]?.subscription?.isUnheld == false {
-      context.closeSubscription(of: id)
-      context.links[id]?.lastSubscriptionAttempt = nil
     }
   }
 
@@ -153,6 +149,7 @@ extension MonitoredGroup {
   /// Why a round would end without a choice, with the names of the missing members; nil if it can succeed. Fencing
   /// takes the leader from the group, so a round begins only if it can provide a new one.
   func fenceObjection(_ context: SentinelContext) -> String? {
+    guard !isGuarded else { return guardian.guardedObjection(nil, context) }
     guard let membership else { return nil }
     if membership.names.isEmpty { return "no member has reported the list of members" }
     var reasons: [String] = []

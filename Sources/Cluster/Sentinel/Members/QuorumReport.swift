@@ -1,6 +1,6 @@
 package import TernQuorum
 
-/// The INFO fields of a node with `tern-durability quorum`.
+/// The INFO fields of a node that has a quorum.
 package struct QuorumReport: Hashable, Sendable {
   package enum State: String, Hashable, Sendable {
     /// It neither leads nor follows, and waits to be fenced into an epoch.
@@ -29,19 +29,60 @@ package struct QuorumReport: Hashable, Sendable {
   package var leaseMilliseconds: Int64 = 0
   /// The node's own reason for being idle.
   package var refusal = ""
+  /// Whether its members follow the primary's replicas, instead of a configured list.
+  package var isWatched: Bool = false
+  /// In a watched group: `QuorumMembership.list`.
+  package var memberSets: String = ""
+  /// In a watched group: the highest epoch that it has heard of. A new one must be higher.
+  package var highestEpoch: UInt64 = 0
+  /// In a watched group: whether it acknowledges only what is on its disk.
+  package var syncsEachWrite: Bool = false
 
-  package var membership: QuorumMembership { .init(version: membersVersion, names: members, copies: copies) }
+  package var membership: QuorumMembership {
+    guard isWatched else { return QuorumMembership(version: membersVersion, names: members, copies: copies) }
+    return QuorumMembership(version: membersVersion, copies: copies, list: memberSets)
+      ?? QuorumMembership(version: membersVersion, sets: [])
+  }
+}
+
+/// The INFO fields of a node with `tern-durability auto`, which has a quorum if Tern's sentinels give it one.
+package struct QuorumOffer: Hashable, Sendable {
+  package enum Request: String, Hashable, Sendable { case founding, renewal }
+
+  /// The epoch that a primary asks for.
+  package var request: Request?
+  /// With a request for the first epoch: how many sentinels are subscribed to the primary.
+  package var sentinelCount: Int = 0
+  /// The epoch that it had promised when it left a quorum; 0 if it has not.
+  package var leftEpoch: UInt64 = 0
+  /// The member to which a primary wants to hand its role.
+  package var successor: MemberName?
+  package var nodes: KnownNodes = KnownNodes()
 }
 
 /// Collects the `tern_…` lines of an INFO reply, until it is clear whether the node has a quorum.
 struct QuorumReportLines: Hashable, Sendable {
   var isQuorum = false
   var report = QuorumReport()
+  var offer: QuorumOffer?
 
   mutating func take(_ name: String, _ value: String) {
     switch name {
-    case "tern_durability": isQuorum = value == "quorum"
-    case "tern_state": report.state = QuorumReport.State(rawValue: value) ?? .idle
+    case "tern_durability":
+      isQuorum = value == "quorum"
+      report.isWatched = value == "auto"
+      offer = report.isWatched ? offer ?? QuorumOffer() : nil
+    case "tern_state":
+      report.state = QuorumReport.State(rawValue: value) ?? .idle
+      if report.isWatched { isQuorum = true }
+    case "tern_member_sets": report.memberSets = value
+    case "tern_highest_epoch": report.highestEpoch = SentinelEpoch.parse(value) ?? 0
+    case "tern_syncs_each_write": report.syncsEachWrite = value == "1"
+    case "tern_request": offer?.request = QuorumOffer.Request(rawValue: value)
+    case "tern_sentinels": offer?.sentinelCount = Int(value) ?? 0
+    case "tern_left_epoch": offer?.leftEpoch = SentinelEpoch.parse(value) ?? 0
+    case "tern_successor": offer?.successor = value
+    case "tern_nodes": offer?.nodes = KnownNodes(text: value)
     case "tern_epoch": report.epoch = SentinelEpoch.parse(value) ?? 0
     case "tern_promise": report.promise = SentinelEpoch.parse(value) ?? 0
     case "tern_history_epoch": report.historyEpoch = SentinelEpoch.parse(value) ?? 0

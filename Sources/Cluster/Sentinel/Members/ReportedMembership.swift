@@ -41,4 +41,9 @@ struct MemberState: Sendable {
   /// When the member began to have a higher promise than the leader's epoch, so that it cannot follow.
   var stuckSince: Int64?
   var lastFollowSent: Int64?
+  var offer: QuorumOffer?
+  /// Whether it has answered the latest INFO with NOAUTH.
+  var refusesLogin: Bool = false
+  /// The list of nodes that this sentinel has last sent, and on which connection.
+  var told: (connection: SentinelConnectionID, nodes: KnownNodes)?
 }

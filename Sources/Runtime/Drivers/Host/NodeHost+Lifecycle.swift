@@ -28,9 +28,11 @@ extension NodeHost {
     try effects.roleFile.restore(self)
     let configuration: Configuration = withCore { $0.configuration }
     try refuseMemberDirectory(configuration)
+    prepareToJoin(configuration)
     let backupStore: (any ObjectStore)? = try backupStore(configuration)
     let claims: BackupClaims? = try persistence?.loadAtStart(restoring: try restoration(configuration))
     effects.roleFile.removeIfOutdated(self)
+    try removeUnusedPromise(configuration)
     try refuseSharedName(configuration)
     try startQuorum()
     try enterCluster()

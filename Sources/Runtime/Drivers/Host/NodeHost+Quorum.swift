@@ -30,14 +30,35 @@ final class QuorumStore: @unchecked Sendable {
   }
 }
 
-/// Disk operations for `tern-durability quorum`.
+/// Disk operations for the members of a quorum.
 extension NodeHost {
-  private var quorumStatePath: String { withCore { $0.configuration.quorumStatePath } }
+  private var quorumStatePath: String { withCore { $0.quorumStatePath } }
+
+  /// Lets the node take part in a group that sentinels watch, or continue in one. Blocks.
+  func prepareToJoin(_ configuration: Configuration) {
+    guard options.hasFiles, configuration.joinsWatchedGroup, let path: String = configuration.watchedStatePath else {
+      return
+    }
+    let past = WatchedPast(path: path, in: fileSystem)
+    withCore { $0.prepareToJoin(past, statePath: path) }
+  }
+
+  /// Removes the promise of a node that no longer takes part in a watched group, because it would vouch for writes that
+  /// the group has never seen. Call this only when the directory is locked: the file may be another process's. Blocks.
+  func removeUnusedPromise(_ configuration: Configuration) throws(StartError) {
+    guard options.hasFiles, !configuration.joinsWatchedGroup, !configuration.backup.restoresReadOnly,
+      let path: String = configuration.watchedStatePath, (try? fileSystem.status(of: path)) != nil
+    else { return }
+    do throws(FileSystemError) { try fileSystem.remove(path) } catch {
+      throw StartError("Fatal: the state of this node's former quorum can't be removed: \(error.reason)", file: path)
+    }
+  }
 
   /// Loads this member's promises, if it is a member. Blocks.
   func startQuorum() throws(StartError) {
     guard let configuration: Configuration = withCore({ $0.quorum == nil ? nil : $0.configuration }) else { return }
-    var repair: DataRepair = DataRepair(fileSystem, configuration, now: clock.wallMilliseconds())
+    var repair: DataRepair = DataRepair(
+      fileSystem, configuration, watched: withCore { $0.watchedIdentity }, now: clock.wallMilliseconds())
     let promise: QuorumPromise?
     do throws(AOFError) { promise = try repair.promiseAtStart(on: Self.presentBoot(configuration)) } catch {
       throw StartError(error.message, file: error.file)
@@ -50,7 +71,9 @@ extension NodeHost {
   /// Runs on the main loop.
   func storeQuorumState(_ bytes: [UInt8]) {
     let path = quorumStatePath
+    let joining: Configuration? = withCore { $0.quorum == nil ? $0.configuration : nil }
     let isBegun = effects.quorumStore.run { [self] in
+      if let joining { DataRepair(fileSystem, joining, now: 0).noteOrigin(on: Self.presentBoot(joining)) }
       let failure = writeQuorumState(bytes, path)
       let now = clock.wallMilliseconds()
       withCore { $0.quorumStateStored(failure: failure, now: now) }

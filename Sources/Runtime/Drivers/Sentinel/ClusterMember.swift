@@ -33,7 +33,7 @@ final class ClusterMember: @unchecked Sendable {
     guard let settings = configuration.cluster else { return nil }
     self.node = node
     self.settings = settings
-    decidesItself = configuration.ternDurability == .async
+    decidesItself = configuration.ternDurability != .quorum
     let distance = settings.portDistance
     let own = settings.own
     let members = settings.members

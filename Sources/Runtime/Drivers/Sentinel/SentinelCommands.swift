@@ -6,8 +6,8 @@ internal import TernNode
 enum SentinelCommands {
   static let all: [CommandSpec] = {
     // `SentinelCore` answers these: they mean something else on a data node.
-    let own: Set<String> = ["PUBLISH", "ROLE", "INFO", "SENTINEL"]
-    return NodeCommands.ofSentinels.filter { !own.contains("\($0.name)") } + [sentinel, publish, role, info]
+    let own: Set<String> = ["PUBLISH", "ROLE", "INFO", "SENTINEL", "TERN"]
+    return NodeCommands.ofSentinels.filter { !own.contains("\($0.name)") } + [sentinel, publish, role, info, tern]
   }()
 
   static let forward: CommandSpec.Handler = { call throws(CommandError) in NodeCore.forward(call) }
@@ -16,6 +16,15 @@ enum SentinelCommands {
     "SENTINEL", arity: -2, flags: [.admin, .sentinel, .onlySentinel], group: .sentinel, since: "2.8.4",
     summary: "Queries and controls a sentinel.", complexity: "Depends on subcommand.",
     subcommands: SentinelSubcommands.all)
+  private static let tern: CommandSpec = CommandSpec(
+    "TERN", arity: -2, flags: [.sentinel], group: .server, since: "7.0.0", summary: "Holds Tern's own commands.",
+    complexity: "Depends on subcommand.",
+    subcommands: [
+      CommandSpec(
+        "DOCTOR", arity: 2, flags: [.noScript, .stale, .loading, .sentinel], group: .server, since: "7.0.0",
+        summary: "Says whether a failover would lose writes, and what to do if so.",
+        complexity: "O(N) with N being the number of instances", handler: forward)
+    ])
   private static let publish = CommandSpec(
     "PUBLISH", arity: 3, flags: [.pubsub, .loading, .stale, .fast, .sentinel], group: .pubsub, since: "2.0.0",
     summary: "Accepts a hello message of another sentinel.", complexity: "O(1)",

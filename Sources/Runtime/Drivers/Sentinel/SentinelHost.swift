@@ -29,6 +29,10 @@ package final class SentinelHost: @unchecked Sendable {
   /// Called on the main loop when the reason changes why a master has no failover. Set before the start.
   var onRefusal: (master: String, report: (String?) -> Void)?
   private var reportedRefusal: String?
+  /// Called on the main loop for each published event. Set before the start.
+  package var onEvent: ((_ channel: String, _ message: String) -> Void)?
+  /// Called on the main loop at the start, and before each event. Set before the start.
+  package var onPrimaries: (([(group: String, address: ServerAddress)]) -> Void)?
 
   /// - Parameter options: `commands`, `role` and `onCommand` are set here.
   package init(
@@ -67,7 +71,7 @@ package final class SentinelHost: @unchecked Sendable {
   /// Opens the port and starts monitoring. Blocks.
   package func start() throws(ListenError) {
     try node.start()
-    loop.execute { self.beginMonitoring() }
+    loop.executeAndWait { self.beginMonitoring() }
   }
 
   /// The port opens first, so a client's command may come before `start` has got here.
@@ -75,6 +79,7 @@ package final class SentinelHost: @unchecked Sendable {
     guard phase == .new else { return }
     phase = .monitoring
     event { $0.start(now: $1) }
+    onPrimaries?(core.primaries)
   }
 
   /// Blocks until everything has stopped.
@@ -149,6 +154,8 @@ package final class SentinelHost: @unchecked Sendable {
     case .reply(let client, let value): reply(value, to: Int64(bitPattern: client.rawValue))
     case .publish(let channel, let message):
       node.withCore { $0.engine.publish(Array(message.utf8), to: Array(channel.utf8)) }
+      onPrimaries?(core.primaries)
+      onEvent?(channel, message)
     case .log(let level, let text): node.log(level, text)
     case .setLogLevel(let word): setLogLevel(word)
     case .persist(let lines): persist(lines)

@@ -78,6 +78,9 @@ package final class SentinelStateFile: Sendable {
     let configured = configuration.directives
     state.withLock { $0.configured = configured }
     leaveIncludedMasters(configuration)
+    if case .configuration(let path) = storage {
+      configuration.takeRecords(from: (try? files.contents(of: path, byteCountMax: ConfigurationFiles.bytesMax)) ?? [])
+    }
     guard let text = try read() else { return }
     state.withLock { $0.leftover = .present }
     let saved: SentinelSavedState

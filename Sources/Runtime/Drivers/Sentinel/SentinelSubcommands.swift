@@ -94,6 +94,12 @@ enum SentinelSubcommands {
       "SLAVES", arity: 3, since: "2.8.0", summary: "Describes a master's replicas.", complexity: "O(N)",
       arguments: [master],
       deprecated: .init(since: "5.0.0", replacedBy: "`SENTINEL REPLICAS`")),
+    subcommand(
+      "TERN-RECORD", arity: 6, since: "7.0.0", summary: "Returns or stores the record of a master's elections.",
+      arguments: [
+        master, CommandArgument("epoch", .integer), CommandArgument("runid", .string),
+        CommandArgument("request", .string),
+      ]),
   ]
 
   private static let master = CommandArgument("master-name", .string)

@@ -20,6 +20,9 @@ extension ReplicationCommands {
   static func failover(_ call: Call) throws(CommandError) {
     let node = call.node
     if call.count == 2, call.is(1, "ABORT") {
+      guard node.watch.handover == nil else {
+        throw CommandError("ERR the sentinels run this failover, so it cannot be aborted. It loses no write")
+      }
       guard node.failover != nil else { throw CommandError("ERR No failover in progress.") }
       node.abortFailover("Failover manually aborted")
       return call.reply.ok()
@@ -44,8 +47,10 @@ extension ReplicationCommands {
       }
       i += 1
     }
-    guard node.failover == nil else { throw CommandError("ERR FAILOVER already in progress.") }
-    guard !node.offersQuorum else {
+    guard node.failover == nil, node.watch.handover == nil else {
+      throw CommandError("ERR FAILOVER already in progress.")
+    }
+    guard !node.offersQuorum || node.isWatchedMember else {
       throw CommandError(
         "ERR FAILOVER changes the primary without a vote, which 'tern-durability quorum' does not allow; "
           + "use \(node.handoverCommand).")
@@ -55,10 +60,16 @@ extension ReplicationCommands {
     guard !isForced || timeout != nil && target != nil else {
       throw CommandError("ERR FAILOVER with force option requires both a timeout and target HOST and IP.")
     }
-    if let target {
-      let replica = node.downstream.replicas.first { $0.shownAddress == target.host && $0.listeningPort == target.port }
+    let replica: DownstreamMachine.Replica? = node.downstream.replicas.first {
+      $0.shownAddress == target?.host && $0.listeningPort == target?.port
+    }
+    if target != nil {
       guard let replica else { throw CommandError("ERR FAILOVER target HOST and PORT is not a replica.") }
       guard replica.isOnline else { throw CommandError("ERR FAILOVER target replica is not online.") }
+    }
+    if node.isWatchedMember {
+      try node.requestHandover(to: replica, timeout: timeout)
+      return call.reply.ok()
     }
     call.reply.ok()
     // A client that follows redirections expects its next write to reach the new primary, as with Valkey.

@@ -20,15 +20,15 @@ enum QuorumCommands {
           complexity: "O(1)",
           arguments: [epoch, CommandArgument("released", .integer, token: "RELEASED", optional: true)], handler: fence),
         CommandSpec(
-          "PREPARE", arity: 3, flags: flags, categories: [.dangerous], group: .server, since: "7.0.0",
+          "PREPARE", arity: -3, flags: flags, categories: [.dangerous], group: .server, since: "7.0.0",
           summary: "Stores the epoch of a planned failover in advance.", complexity: "O(1)",
-          arguments: [epoch], handler: prepare),
+          arguments: [epoch, CommandArgument("renew", .pureToken, token: "RENEW", optional: true)], handler: prepare),
         CommandSpec(
-          "PROMOTE", arity: 6, flags: flags, categories: [.dangerous], group: .server, since: "7.0.0",
+          "PROMOTE", arity: -6, flags: flags, categories: [.dangerous], group: .server, since: "7.0.0",
           summary: "Makes this member the leader of the epoch.", complexity: "O(1)",
           arguments: [
             epoch, CommandArgument("history-epoch", .integer), CommandArgument("offset", .integer),
-            CommandArgument("boots", .integer),
+            CommandArgument("boots", .integer), CommandArgument("members", .string, optional: true),
           ], handler: promote),
         CommandSpec(
           "FOLLOW", arity: 5, flags: flags, categories: [.dangerous], group: .server, since: "7.0.0",
@@ -62,26 +62,37 @@ enum QuorumCommands {
           "HELP", arity: 2, flags: [.loading, .stale], group: .server, since: "7.0.0",
           summary: "Lists the subcommands.",
           complexity: "O(1)", handler: help),
-      ] + ClusterCommands.specs + SafetyCommands.specs)
+      ] + WatchCommands.specs + ClusterCommands.specs + SafetyCommands.specs)
   ]
 
   static func prepare(_ call: Call) throws(CommandError) {
     try call.node.checkElectionOrder(from: call.session)
-    try enqueue(call, .prepare(try number(call, 2, "epoch", min: 1)))
+    let epoch: UInt64 = try number(call, 2, "epoch", min: 1)
+    guard call.count > 3 else { return try enqueue(call, .prepare(epoch)) }
+    guard call.count == 4, call.is(3, "RENEW"), call.node.isWatchedMember else { throw .syntax }
+    try enqueue(call, .prepareRenewal(epoch))
   }
 
   static func fence(_ call: Call) throws(CommandError) {
     try call.node.checkElectionOrder(from: call.session)
     guard call.count == 3 || call.count == 5 && call.is(3, "RELEASED") else { throw .syntax }
     let released = call.count == 5 ? try number(call, 4, "released epoch", min: 1) : nil
-    try enqueue(call, .fence(try number(call, 2, "epoch", min: 1), released: released))
+    let epoch: UInt64 = try number(call, 2, "epoch", min: 1)
+    // The sentinels are replacing this primary. If it knows nothing of their quorum, it has lost its directory.
+    let knowsNoQuorum: Bool = call.node.quorum == nil && call.node.watch.leftEpoch == nil
+    if knowsNoQuorum, !call.node.isReplica, call.session.isSentinel { call.node.beginJoining(for: .waiting) }
+    try enqueue(call, .fence(epoch, released: released))
   }
 
   static func promote(_ call: Call) throws(CommandError) {
     try call.node.checkElectionOrder(from: call.session)
     let position = QuorumPosition(
       historyEpoch: try number(call, 3, "history epoch"), offset: Int64(clamping: try number(call, 4, "offset")))
-    try enqueue(call, .promote(try number(call, 2, "epoch", min: 1), position, boots: try number(call, 5, "boots")))
+    let epoch: UInt64 = try number(call, 2, "epoch", min: 1)
+    let members: QuorumMembership? =
+      call.count == 7 ? QuorumMembership(version: .init(epoch: epoch, number: 0), copies: 0, list: call.text(6)) : nil
+    guard call.count == 6 || members != nil else { throw .syntax }
+    try enqueue(call, .promote(epoch, position, boots: try number(call, 5, "boots"), members: members))
   }
 
   static func follow(_ call: Call) throws(CommandError) {
@@ -118,12 +129,12 @@ enum QuorumCommands {
   static func help(_ call: Call) throws(CommandError) {
     let lines: [String] =
       [
-        "TERN <subcommand> [<arg> [value] [opt] ...]. Subcommands are:", "PREPARE <epoch>",
-        "    Store the epoch, so that a later FENCE need not wait for the disk. This changes nothing else.",
+        "TERN <subcommand> [<arg> [value] [opt] ...]. Subcommands are:", "PREPARE <epoch> [RENEW]",
+        "    Store the epoch, so that a later FENCE or RENEW need not wait for the disk. This changes nothing else.",
         "FENCE <epoch> [RELEASED <led-epoch>]",
         "    Promise the epoch, stop leading or following, and return the position of the data. RELEASED: the leader",
         "    of that epoch has given up its role, so there is no need to wait until its lease expires.",
-        "PROMOTE <epoch> <history-epoch> <offset> <boots>",
+        "PROMOTE <epoch> <history-epoch> <offset> <boots> [<members>]",
         "    Lead the epoch, if the data have not changed since FENCE.",
         "FOLLOW <epoch> <host> <port>", "    Follow the leader of the epoch.", "MEMBERS [ADD|REMOVE <id-or-address>]",
         "    Who the members are; the leader adds one that follows it, or removes one, and answers when",
@@ -145,17 +156,23 @@ enum QuorumCommands {
         "    the target may have lost data. RETURN FORCE does without the target, which is lost, and ends the mirror.",
         "STATUS", "    Returns this member's role, position and promise.",
         "    (PREPARE, FENCE, PROMOTE and FOLLOW are for sentinels. Members that elect refuse them from others.)",
-      ] + ClusterCommands.help + SafetyCommands.help + ["HELP", "    Prints this help."]
+      ] + WatchCommands.help + ClusterCommands.help + SafetyCommands.help + ["HELP", "    Prints this help."]
     call.reply.array(lines.count)
     for line in lines { call.reply.simple(line) }
   }
 
   // MARK: REPLCONF tern-member, REPLICAOF
 
-  /// `REPLCONF tern-member <name> promise <epoch> [list <copies> <name,name…>]`.
+  /// `REPLCONF tern-member <name> promise <epoch> [list <copies> <name,name…> | watched <source>]`.
   static func member(_ call: Call) throws(CommandError) {
-    guard call.count == 5 || call.count == 8, call.is(3, "PROMISE") else { throw .syntax }
+    guard [5, 7, 8].contains(call.count), call.is(3, "PROMISE") else { throw .syntax }
     let name = call.text(2).lowercased()
+    if call.count == 7 {
+      guard let source = SentinelWatch.Source(rawValue: call.text(6)), MemberNames.isID(name) else { throw .syntax }
+      try call.node.checkWatchedFollower(name, source: source, on: call.session)
+    } else if call.node.isWatchedMember {
+      throw CommandError("ERR sentinels watch this node, so it is no member of a cluster")
+    }
     var list: QuorumMembership?
     if call.count == 8 {
       guard call.is(5, "LIST") else { throw .syntax }
@@ -172,7 +189,9 @@ enum QuorumCommands {
   static func replicaOf(_ call: Call) throws(CommandError) {
     try call.node.checkReplicaOf()
     if call.is(1, "NO"), call.is(2, "ONE") {
-      guard call.node.isReplica else { return call.reply.ok() }
+      // A watched primary that can neither commit nor get a new epoch has no other way out.
+      let isStuck: Bool = call.node.isWatchedMember && call.node.lacksLease(call.node.steadyTime)
+      guard call.node.isReplica || isStuck else { return call.reply.ok() }
       return try enqueue(call, .replicaOfNobody, isTransactional: true)
     }
     let port = try call.integer(2, in: 0...65535, or: CommandError("ERR Invalid master port"))
@@ -198,8 +217,7 @@ enum QuorumCommands {
     quorum.requests.commands.append((call.session.id, command, isAnswered: isInTransaction))
   }
 
-  private static func number(_ call: Call, _ index: Int, _ name: String, min: Int64 = 0) throws(CommandError) -> UInt64
-  {
+  static func number(_ call: Call, _ index: Int, _ name: String, min: Int64 = 0) throws(CommandError) -> UInt64 {
     let error = CommandError("ERR \(name) is not an integer or out of range")
     let value = try call.integer(index, or: error)
     guard value >= min else { throw error }

@@ -99,6 +99,7 @@ enum ReplicationCommands {
     if call.session.gates.contains(.loader) { return }
     if call.count == 5, call.is(1, "TERN-BEAT"), node.quorum != nil { return try node.takeHeartbeatAnswer(call) }
     if call.count >= 4, call.is(1, "TERN-HOLD"), node.quorum != nil { return try node.takeHolderMessage(call) }
+    if call.count == 3, call.is(1, "TERN-SEAT"), node.quorum != nil { return try node.takeSeatMessage(call) }
     let id = Int(call.session.id)
     let isOwnOption: Bool =
       node.quorum != nil && call.count > 1 && call[1].count > 5 && !call.session.gates.contains(.replica)
@@ -108,7 +109,9 @@ enum ReplicationCommands {
     }
     let isStatus: Bool = isOwnOption && call.is(1, "TERN-PEER")
     let isLease: Bool = isOwnOption && call.is(1, "TERN-LEASE")
-    let speaksAsMember: Bool = node.quorum != nil && call.count > 1 && call.is(1, "TERN-MEMBER")
+    // A plain node, too, answers the members of a watched group.
+    let hearsMember: Bool = node.quorum != nil || call.count == 7 && call.is(5, "WATCHED")
+    let speaksAsMember: Bool = hearsMember && call.count > 1 && call.is(1, "TERN-MEMBER")
     if speaksAsMember || isStatus || isLease, !call.engine.access.isMember(call.session) { throw notMember }
     if speaksAsMember || isStatus || isLease { node.clientLimit.noteMember(call.session) }
     if speaksAsMember || isStatus && call.count > 2 && call.is(2, "TRY"), let name: [UInt8] = call.session.user?.name {
@@ -118,7 +121,9 @@ enum ReplicationCommands {
     if isStatus { return try ClusterCommands.takeStatus(call) }
     node.replicas.add(call.session)
     if speaksAsMember { return try QuorumCommands.member(call) }
-    node.perform(node.downstream.replconf(id, (1..<call.count).map { call.bytes($0) }, now: node.steadyTime))
+    let arguments: [[UInt8]] = (1..<call.count).map { call.bytes($0) }
+    node.perform(
+      node.downstream.replconf(id, arguments, joining: node.joining(for: call.session), now: node.steadyTime))
     if node.quorum != nil { node.noteAcknowledgement(id) }
     node.checkWaits()
     node.advanceFailover()

@@ -23,6 +23,8 @@ package struct EmbeddingProgram {
   package var obstacles: (any ObstacleSource)?
   /// Called after a mirror has sent the clients to its target.
   package var onSwitch: (@Sendable (Engine) -> Void)?
+  /// Called under the node's lock when the running node has joined a quorum.
+  package var joinedQuorum: (@Sendable (NodeCore) -> Void)?
   /// What would fail on a mirror's target, a sentence for each. A switch that is not forced is refused while there is
   /// any. Called under the node's lock, for each request of the mirror's status and twice in a switch.
   package var mirrorObstacles: (Engine) -> [String] = {

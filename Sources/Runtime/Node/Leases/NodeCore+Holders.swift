@@ -131,7 +131,9 @@ extension NodeCore {
     // Sessions that carry the calls of a follower's program are skipped, because `CommitCommand` holds their replies
     // itself.
     guard session.reply.count > 0, !session.gates.contains(.program) else { return }
-    let servesClient: Bool = session.deferral != nil || session.gates.contains(.forwarded)
+    // The clients of a watched group have no deferral.
+    let isPlainClient: Bool = isWatchedMember && !session.isSentinel && !replicas.contains(session)
+    let servesClient: Bool = session.deferral != nil || session.gates.contains(.forwarded) || isPlainClient
     guard servesClient else { return }
     if session.isAsynchronous, session.mayHaveWritten {
       // Only a real write recalls the leases, and PUBLISH does not. Sentinels publish all the time, which would keep

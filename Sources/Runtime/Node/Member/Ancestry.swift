@@ -83,6 +83,13 @@ struct Ancestry {
 extension QuorumNode {
   var ancestryText: String? { ancestry.text(settled: point.settled) }
 
+  /// Whether this member may ask to continue its log. A log without an epoch can be continued only in a watched group,
+  /// and only from before the leader's marker, which then brings the lineage and the members.
+  var mayContinueLog: Bool {
+    guard historyEpoch == 0 else { return true }
+    return configuration.isWatched && !ancestry.isDiscarded && engine.log.endOffset <= ancestry.leader?.lastOffset ?? -1
+  }
+
   func fork(ofDataUpTo end: QuorumPosition) -> QuorumPosition? {
     ancestry.fork(ofDataUpTo: end, settled: point.settled)
   }
@@ -117,6 +124,9 @@ extension QuorumNode {
     let end: QuorumPosition = QuorumPosition(historyEpoch: historyEpoch, offset: engine.log.endOffset)
     let committedEnd: QuorumPosition = QuorumPosition(historyEpoch: historyEpoch, offset: point.settled)
     if committedEnd.offset >= 0, leader.isForeign(to: ancestry.lineage?.cluster, historyEpoch: historyEpoch) {
+      // The group has followed Redis's rules in between, and its sentinels have then founded a quorum again. But a
+      // lineage that begins with an empty log is that of a leader which has lost its data.
+      if configuration.isWatched, leader.firstEpoch > historyEpoch, leader.firstOffset > 0 { return nil }
       let own: String = ancestry.lineage?.cluster ?? ""
       return "this member has the data of the cluster \(own), and the leader those of \(leader.cluster)"
     }

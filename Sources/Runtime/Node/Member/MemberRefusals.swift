@@ -33,7 +33,7 @@ extension NodeCore {
   /// Tern's sentinels, which are recognized by the names of their connections, obey the rules of an election. Commands
   /// typed by hand could promote a member that lacks acknowledged writes.
   func checkElectionOrder(from session: Session) throws(CommandError) {
-    guard holdsOwnElections, !session.name.starts(with: "sentinel-".utf8) else { return }
+    guard holdsOwnElections, !session.isSentinel else { return }
     throw CommandError(
       "ERR this command is for sentinels, and this cluster elects its own leader. Use TERN HANDOVER to change the "
         + "leader, or TERN RECOVER if most voters are lost for good")

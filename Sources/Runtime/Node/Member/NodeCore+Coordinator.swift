@@ -20,8 +20,12 @@ extension NodeCore {
       Coordinator(configuration.coordinatorSettings, run: process.identity.shortRunID, local))
   }
 
-  /// Plants bugs in the coordinator, so that the simulator can prove that its checks find them.
-  package func plant(_ plants: QuorumPlants) { coordination?.coordinator.settings.plants = plants }
+  /// Plants bugs in the coordinator, and in a quorum that the node joins later, so that the simulator can prove that
+  /// its checks find them.
+  package func plant(_ plants: QuorumPlants) {
+    coordination?.coordinator.settings.plants = plants
+    watch.plants = plants
+  }
 
   // MARK: events
 

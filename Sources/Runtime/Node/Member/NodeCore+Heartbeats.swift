@@ -82,7 +82,7 @@ extension NodeCore {
     guard quorum.machine?.acknowledgement(now: now) != nil else { return }
     let hasReplicas: String = downstream.replicas.isEmpty ? "0" : "1"
     let answer: [UInt8] = RESPCommand.encode("REPLCONF", "TERN-BEAT", call.text(2), call.text(3), hasReplicas)
-    effects.append(.sendPrimary(link: upstream.link, answer + makeLeaseRequest()))
+    effects.append(.sendPrimary(link: upstream.link, takeSeatMessage() + answer + makeLeaseRequest()))
   }
 
   /// Appends complete commands from the leader's stream to this follower's log. It leaves out heartbeats, lease notices

@@ -33,6 +33,7 @@ extension NodeCore {
     setTime(now)
     guard let quorum, quorum.machine == nil else { return }
     engine.effects.commit()
+    if quorum.forgetEarlierMembership(stored: stored) { renewHistory() }
     let stored: QuorumPromise? = quorum.reconcile(
       stored, as: name, formerMembers: configuration.discovers ? configuration.ternMembers.names : [])
     let markerID: ReplicationID? = quorum.loaded.replid.flatMap { ReplicationID(Array($0.utf8)) }
@@ -54,6 +55,7 @@ extension NodeCore {
     quorum.start(stored, replid: history.replid)
     if let warning = configuration.leaseWarning { log(.warning, warning) }
     beginCoordination()
+    if isWatchedMember { resumeInWatchedGroup(after: stored) }
     stepQuorum { $0.started(now: steadyTime) }
     #if TERN_PLANTED_BUGS
       if quorum.plants.has(.resumesLeadership), let epoch = quorum.plantedEpoch {
@@ -69,11 +71,17 @@ extension NodeCore {
   /// disk.
   package func quorumStateStored(failure: String?, now: Int64) {
     setTime(now)
-    guard let quorum, let stored = quorum.requests.persisting.take() else { return }
+    guard let quorum, let stored = quorum.requests.persisting.take() else {
+      finishJoining(failure: failure)
+      return afterEvent()
+    }
     coordination?.nextStep = .min
     if let failure {
       quorum.refusals.latest = "the promise cannot be stored: \(failure)"
       stepQuorum { $0.persistFailed(failure) }
+      for id in exchange(&watch.departureWaiters, with: []) {
+        quorum.answer(session: id) { $0.error("ERR the new role cannot be stored yet: \(failure)") }
+      }
     } else {
       quorum.isReady = true
       stepQuorum { $0.persisted(stored, now: steadyTime) }
@@ -145,8 +153,12 @@ extension NodeCore {
       becomeIdle()
     case .failHeld(let line): holding.failAll(line)
     case .lead(let epoch): lead(epoch)
+    case .renew(let epoch): renewLeadership(epoch)
+    case .changeMembers(let members): append(members) { _ in }
+    case .leave: finishDeparture()
     case .follow(let host, let port):
       if isMixed { becomeIdle() }
+      watch.source = .elected
       replicate(host, port, isElected: true, requestedBy: nil, now: now)
       nameSuccessor(.init(host: host, port: port))
     case .release(let offset): release(upTo: offset)
@@ -163,7 +175,11 @@ extension NodeCore {
       let asker: QuorumRequests.Asker? = quorum.requests.close(request)
       if case .session(let id) = asker { quorum.answer(session: id) { $0.ok() } }
       guard case .handshake(let link) = asker else { return }
-      if isMixed || quorum.historyEpoch == 0 { upstream.forgetResumePoint() }
+      if isMixed || !quorum.mayContinueLog { upstream.forgetResumePoint() }
+      if isWatchedMember, let primary: ServerAddress = upstream.primary {
+        watch.source = .elected
+        quorum.machine?.note(primary: primary)
+      }
       leaveMixedCompany()
       quorum.refusals.clear()
       quorum.following.lastAcknowledgement = (offset: -1, at: .min)
@@ -251,7 +267,7 @@ extension NodeCore {
     stepQuorum { $0.logSynced(to: aof.syncedOffset) }
   }
 
-  private var aofHoldsCurrentData: Bool {
+  var aofHoldsCurrentData: Bool {
     configuration.appendonly && aof.isOn && aof.files != .outdated && data.files == .matching
   }
 
@@ -270,6 +286,7 @@ extension NodeCore {
     let clock: Int64 = steadyTime
     quorum.busyTime.tick(now: clock)
     stepQuorum { $0.tick(now: clock) }
+    reviewMembers()
     if quorum.leadership.needsBarrier { askForBarrier(clock) }
     let overdue: Int64 = clock - quorum.timeout(at: clock)
     if leads { relay?.follower.held.expire(since: overdue) }

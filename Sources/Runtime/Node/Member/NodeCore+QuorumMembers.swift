@@ -40,6 +40,7 @@ extension NodeCore {
   func metStranger(on link: Int, reply: String) {
     guard let quorum else { return }
     let name: String = upstream.primary.map { "\($0.host):\($0.port)" } ?? "the primary"
+    if isWatchedMember { return metPlainPrimary(named: name, on: link, reply: reply) }
     if case .follower(isElected: true) = role {
       // An elected leader always supports epochs, so another server must have taken over its address. Following that
       // server would replace this member's data.
@@ -106,7 +107,10 @@ extension NodeCore {
   private func perform(_ command: QuorumRequests.Command, from session: Session, isAnswered: Bool) {
     guard let quorum else { return }
     switch command {
-    case .prepare, .fence, .promote, .follow:
+    case .prepare, .fence, .promote, .follow, .record, .prepareRenewal, .renew:
+      guard quorum.machine?.isLeaving != true else {
+        return engine.unblock(session) { $0.error("ERR this node is leaving its quorum") }
+      }
       // Election commands are refused once the final save has begun. Later changes would be missing from that save, and
       // a new promise that had not reached the disk would make the shutdown unclean.
       guard !shutdown.isUnderWay else {
@@ -126,11 +130,24 @@ extension NodeCore {
       }
       let request: QuorumRequest = quorum.requests.open(for: .session(session.id))
       stepQuorum { $0.fence(epoch, released: released, now: steadyTime, request: request) }
-    case .promote(let epoch, let position, let boots):
+    case .promote(let epoch, let position, let boots, let members):
       let request: QuorumRequest = quorum.requests.open(for: .session(session.id))
       stepQuorum {
-        $0.promote(epoch, answered: position, boots: boots, isLoading: data.isOnlyInFiles, request: request)
+        $0.promote(
+          epoch, answered: position, boots: boots, members: members, isLoading: data.isOnlyInFiles, request: request)
       }
+    case .record(let winner):
+      let request: QuorumRequest = quorum.requests.open(for: .session(session.id))
+      stepQuorum { $0.record(winner, request: request) }
+    case .prepareRenewal(let epoch):
+      let request: QuorumRequest = quorum.requests.open(for: .session(session.id))
+      stepQuorum { $0.prepareRenewal(epoch, request: request) }
+    case .renew(let epoch):
+      engine.effects.commit()
+      holdNewOutput()
+      let request: QuorumRequest = quorum.requests.open(for: .session(session.id))
+      stepQuorum { $0.renew(epoch, request: request) }
+    case .unwatched: beginDeparture(.primary(reason: "no sentinel watches it any more"))
     case .follow(let epoch, let host, let port):
       let request: QuorumRequest = quorum.requests.open(for: .session(session.id))
       stepQuorum { $0.follow(epoch, host: host, port: port, request: request) }
@@ -178,6 +195,7 @@ extension NodeCore {
       if !isAnswered {
         engine.unblock(session) { $0.simple(isSame ? "OK Already connected to specified master" : "OK") }
       }
+    case .replicaOfNobody where isWatchedMember: leadWithoutSentinels(for: session, isAnswered: isAnswered)
     case .replicaOfNobody:
       leadWithoutEpoch(session.address)
       if !isAnswered { engine.unblock(session) { $0.ok() } }
@@ -192,13 +210,13 @@ extension NodeCore {
     engine.effects.commit()
     afterCommands()
     engine.log.append(RESPCommand.encode("PUBLISH", QuorumNode.membersChannel, membership.text))
-    log(
-      .warning,
-      """
-      Members are now \(membership.names.joined(separator: " ")) (\(membership.copies) copies), version \
-      \(membership.version)
-      """
-    )
+    if membership.sets.count < 2 {
+      let nodes: KnownNodes = quorum?.machine?.promise.watch?.nodes ?? KnownNodes()
+      let names: String = membership.names.map(nodes.describe).joined(separator: " ")
+      log(
+        isWatchedMember ? .notice : .warning,
+        "Members are now \(names) (\(membership.copies) copies), version \(membership.version)")
+    }
     holding.wait(for: engine.log.endOffset, since: steadyTime) {
       if case .uncertain(let text) = $0 {
         completion(text)
@@ -250,23 +268,21 @@ extension NodeCore {
     }
     if channel.elementsEqual(QuorumNode.membersChannel.utf8) {
       guard let membership = QuorumMembership(text: String(decoding: message, as: UTF8.self)) else { return }
-      if session.gates.contains(.loader) {
-        quorum.loaded.membership = membership
-      } else if !isMixed {
-        // This follower's read lease depends on a quorum of the previous members, so the follower returns it. That is
-        // early enough, because the change is not committed until all lease holders have received it (rule 19).
-        endReadLease()
-        stepQuorum { $0.membershipApplied(membership) }
-      }
-      return
+      return note(membership, from: session)
     }
     guard channel.elementsEqual(QuorumNode.epochChannel.utf8) else { return }
-    // The text of a marker is `<epoch> <replication id>`, optionally followed by the lineage.
+    // The text of a marker is `<epoch> <replication id>`, optionally followed by the lineage. In a group that
+    // sentinels watch, the members follow that.
     let words: [String] = String(decoding: message, as: UTF8.self).split(separator: " ").map(String.init)
     guard words.count >= 2 else { return }
     guard let epoch = UInt64(words[0]), epoch <= UInt64(Int64.max) else { return }
     let lineage: Lineage? = words.count > 2 && !isMixed ? Lineage(words[2]) : nil
     quorum.ancestry.noteMarker(of: epoch, replid: ReplicationID(words[1]), lineage: lineage)
+    if let members = QuorumMembership(text: words.dropFirst(3).joined(separator: " ")) {
+      note(members, from: session)
+    } else if session.gates.contains(.loader), quorum.loaded.membership?.sets.isEmpty == false {
+      quorum.loaded.membership = nil
+    }
     if session.gates.contains(.loader) {
       quorum.loaded.epoch = epoch
       quorum.loaded.replid = words[1]
@@ -276,6 +292,18 @@ extension NodeCore {
         $0.markerApplied(epoch)
         return []
       }
+    }
+  }
+
+  /// Adopts the members that a log entry names.
+  private func note(_ membership: QuorumMembership, from session: Session) {
+    if session.gates.contains(.loader) {
+      quorum?.loaded.membership = membership
+    } else if !isMixed {
+      // This follower's read lease depends on a quorum of the previous members, so the follower returns it. That is
+      // early enough, because the change is not committed until all lease holders have received it (rule 19).
+      endReadLease()
+      stepQuorum { $0.membershipApplied(membership) }
     }
   }
 

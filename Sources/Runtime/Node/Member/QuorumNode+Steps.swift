@@ -30,6 +30,10 @@ extension QuorumNode {
     // A member stores its promise before it accepts any data of that epoch. So a promise that is lower than the epoch
     // of the data comes from an outdated file, and is ignored.
     if (stored?.epoch ?? .max) < loaded.epoch { stored = nil }
+    if configuration.isWatched, stored?.watch == nil {
+      stored = QuorumPromise()
+      stored?.watch = QuorumPromise.WatchedGroup()
+    }
     if let sealed = loaded.sealed, sealed > QuorumPosition(historyEpoch: loaded.epoch, offset: engine.log.endOffset) {
       log(
         .warning,
@@ -39,6 +43,16 @@ extension QuorumNode {
     // Data files that do not state their end offset may be outdated, so they may lack acknowledged writes.
     if !loaded.isPositionKnown { stored?.distrustFiles() }
     return stored
+  }
+
+  /// Forgets the epochs in the loaded files if they come from a time before this membership, after which the node may
+  /// have taken writes by Redis's rules. Returns whether it has.
+  func forgetEarlierMembership(stored: QuorumPromise?) -> Bool {
+    let isOfWatchedGroup: Bool = loaded.membership?.sets.isEmpty == false
+    guard configuration.isWatched ? stored?.roster == nil && loaded.epoch > 0 : isOfWatchedGroup else { return false }
+    loaded = Loaded(isPositionKnown: loaded.isPositionKnown, isRestored: loaded.isRestored)
+    adopt(Ancestry())
+    return true
   }
 
   /// Creates the `QuorumMachine` from the stored promise and the loaded data, and logs the state in which it starts.
@@ -56,6 +70,7 @@ extension QuorumNode {
     let members: QuorumMembership = machine.membership
     let group: String =
       members.names.isEmpty ? "" : " of \(members.names.count) (a write needs \(members.copies) of them)"
+    guard !configuration.isWatched || machine.historyEpoch > 0 else { return }
     log(
       .notice,
       "Member \(configuration.own)\(group) has promised epoch \(machine.promise.epoch); its data are of epoch "
@@ -94,7 +109,9 @@ extension QuorumNode {
         continuing: ancestry.lineage, epoch: epoch, data: data, random: "\(ReplicationID.random(using: &random))")
     ancestry.noteMarker(of: epoch, replid: replid, lineage: lineage)
     ancestry.alarm = nil
-    return "\(epoch) \(replid)" + (lineage.map { " " + $0.text } ?? "")
+    // The members are part of the marker, so that no log has the epoch of a lone primary with the earlier members.
+    let members: String? = configuration.isWatched ? machine?.membership.text : nil
+    return (["\(epoch) \(replid)"] + [lineage?.text, members].compactMap(\.self)).joined(separator: " ")
   }
 
   /// Appends a beat with the current commit offset to the log.
@@ -125,7 +142,7 @@ extension QuorumNode {
   /// Called when the connection `id` becomes a replica of this leader. If the replica is not a member, this logs a
   /// warning, once for each address and for fewer than 64 addresses in all.
   func noteReplica(_ id: Int, replica: DownstreamMachine.Replica) {
-    guard leadership.members[id] == nil else { return }
+    guard leadership.members[id] == nil, !configuration.isWatched else { return }
     // The limit bounds both the log and the set.
     guard refusals.notedReplicas.count < 63, refusals.notedReplicas.insert(replica.shownAddress).inserted else {
       return
@@ -217,13 +234,17 @@ extension QuorumNode {
   }
 
   /// Sends the handshake command that tells the primary this member's name and promise.
-  func introduce(on link: Int) {
+  ///
+  /// - Parameter source: Who has named that primary, which matters only in a group that sentinels watch.
+  func introduce(on link: Int, source: SentinelWatch.Source) {
     guard let machine else { return }
     var words: [String] = ["REPLCONF", "tern-member", configuration.own, "promise", "\(machine.promise.epoch)"]
     // A list of members that comes from the configuration may differ between nodes, so it is sent along for the leader
     // to compare with its own list.
     let membership: QuorumMembership = machine.membership
-    if membership.version == .configured, !membership.names.isEmpty {
+    if configuration.isWatched {
+      words += ["watched", source.rawValue]
+    } else if membership.version == .configured, !membership.names.isEmpty {
       words += ["list", "\(membership.copies)", membership.names.joined(separator: ",")]
     }
     sendToPrimary(words, on: link)
@@ -288,6 +309,12 @@ extension QuorumNode {
     engine.settings.leaderAbsence = absence.map { "this member has no leader: \(Self.addingRemedy(to: $0))" }
     if let explanation: String = engine.settings.leaderAbsence {
       engine.settings.notLeaderText = "NOLEADER \(explanation)"
+      return
+    }
+    if configuration.isWatched, leader == nil {
+      let situation: String = "this node takes no commands until the sentinels have chosen a primary"
+      engine.settings.leaderAbsence = "\(situation). \(NodeStatus.wayOut)"
+      engine.settings.notLeaderText = "NOLEADER \(situation). \(NodeStatus.wayOut)"
       return
     }
     let situation: String =

@@ -100,7 +100,7 @@ package final class QuorumNode: NodePart {
 
   /// Applies the settings that can change while the node runs.
   func adopt(_ new: Configuration) {
-    if !new.replicaIgnoreMaxmemory, !refusals.hasNotedEviction {
+    if !new.replicaIgnoreMaxmemory, !refusals.hasNotedEviction, !configuration.isWatched {
       log(
         .warning,
         "replica-ignore-maxmemory no is ignored: a member of a quorum must have all keys, so only the leader evicts")
@@ -108,8 +108,8 @@ package final class QuorumNode: NodePart {
     refusals.hasNotedEviction = !new.replicaIgnoreMaxmemory
     configuration.timeoutMilliseconds = Int64(new.ternQuorumTimeout)
     machine?.configuration.timeoutMilliseconds = Int64(new.ternQuorumTimeout)
-    relay?.adopt(new)
-    usesReadLeases = new.discovers && new.membership.usesReadLeases
+    relay?.adopt(new, isWatched: configuration.isWatched)
+    usesReadLeases = (new.discovers || configuration.isWatched) && new.membership.usesReadLeases
     busyTime.millisecondsMax = Int64(new.busyMillisecondsMax)
     guard let coordination else { return }
     var settings: CoordinatorSettings = new.coordinatorSettings

@@ -9,7 +9,12 @@ struct QuorumRequests {
   enum Command {
     case prepare(UInt64)
     case fence(UInt64, released: UInt64?)
-    case promote(UInt64, QuorumPosition, boots: UInt64)
+    case promote(UInt64, QuorumPosition, boots: UInt64, members: QuorumMembership?)
+    case record(EpochWinner)
+    case prepareRenewal(UInt64)
+    case renew(UInt64)
+    /// The last sentinel has stopped watching this primary.
+    case unwatched
     case follow(UInt64, host: String, port: Int)
     case memberArrived(MemberName, promise: UInt64, list: QuorumMembership?)
     case order(ClusterOrder)
@@ -54,4 +59,7 @@ struct QuorumRequests {
 
   /// Forgets the request, and returns who made it. Returns nil if nobody is waiting for the answer.
   mutating func close(_ request: QuorumRequest) -> Asker? { askers.removeValue(forKey: request) }
+
+  /// Forgets all requests, and returns who made them, oldest first.
+  mutating func closeAll() -> [Asker] { exchange(&askers, with: [:]).sorted { $0.key < $1.key }.map(\.value) }
 }

@@ -13,6 +13,9 @@ package import TernReplication
 /// still written as version 2. So a release that reads only version 2 refuses to start on files that have lost data,
 /// but can start on all other files. The line `roster` is written only if the cluster uses discovery, and the lines
 /// `copy` and `disputed` only while they apply (see `DataStanding`).
+///
+/// In a group that sentinels watch, the file has another name (`Configuration.watchedStatePath`), and the lines
+/// `watched` or `left`, `winner`, `nodes` and `primary` hold its `QuorumPromise.WatchedGroup`.
 package enum QuorumState {
   package static let fileName: String = "tern-quorum.state"
   package static let bytesMax: Int = 64 << 10
@@ -35,6 +38,14 @@ package enum QuorumState {
     if let owed = promise.owed { lines.append("owed \(owed.historyEpoch) \(owed.offset)") }
     if let clean = promise.cleanEnd {
       lines.append("clean \(clean.replid) \(clean.offset)" + (clean.formerID.map { " \($0)" } ?? ""))
+    }
+    if let watch: QuorumPromise.WatchedGroup = promise.watch {
+      lines.append(watch.hasLeft ? "left 1" : "watched 1")
+      if let winner: EpochWinner = watch.latestWinner { lines.append("winner \(winner)") }
+      if !watch.nodes.entries.isEmpty { lines.append("nodes \(watch.nodes)") }
+      if let primary: ServerAddress = watch.primary, MemberNames.isPlain("\(primary)") {
+        lines.append("primary \(primary)")
+      }
     }
     let bytes = Array((lines.joined(separator: "\n") + "\n").utf8)
     return bytes + checksumLine(for: bytes)
@@ -94,6 +105,12 @@ package enum QuorumState {
       case ("learner", 2): promise.isLearner = words[1] == "1"
       case ("copy", 2): promise.standing.isCopy = words[1] == "1"
       case ("disputed", 2): promise.standing.isDisputed = words[1] == "1"
+      case ("watched", 2), ("left", 2):
+        promise.watch = QuorumPromise.WatchedGroup()
+        promise.watch?.hasLeft = name == "left"
+      case ("winner", 2): promise.watch?.latestWinner = EpochWinner(words[1])
+      case ("nodes", 2): promise.watch?.nodes = KnownNodes(text: words[1])
+      case ("primary", 2): promise.watch?.primary = ServerAddress(words[1])
       case ("roster", 4):
         guard let version = QuorumMembership.Version(words[1]), let copies = Int(words[2]),
           let roster = QuorumMembership(version: version, copies: copies, list: words[3])

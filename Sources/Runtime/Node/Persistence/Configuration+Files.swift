@@ -14,6 +14,9 @@ extension Configuration {
     return givenDirectives.contains("dir") ? FilePaths.join(dataDirectory, "tern-\(ports.main).role") : nil
   }
 
+  /// The file of the promise in a group that sentinels watch. It stands beside that of the `SavedRole`.
+  package var watchedStatePath: String? { savedRolePath.map { $0.dropLast(".role".count) + ".member" } }
+
   /// - Parameter tag: part of the names of temporary files
   package func logFiles(tag: String) -> AOFStore.Configuration {
     var files: AOFStore.Configuration = .init(

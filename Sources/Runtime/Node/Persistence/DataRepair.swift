@@ -15,6 +15,9 @@ package struct DataRepair {
   package let own: MemberName?
   /// nil for a node that cannot repair itself.
   private let member: MemberName?
+  /// `own`, if other members rely on this node's word that it has all it has acknowledged.
+  private let voucher: MemberName?
+  private let statePath: String
   private let now: Int64
   private let plants: QuorumPlants
   /// For the log, also after an error.
@@ -24,14 +27,21 @@ package struct DataRepair {
   /// See `LogAudit.mayHaveForeignWrites`.
   package private(set) var mayHaveForeignWrites: Bool = true
 
-  package init(_ fileSystem: any FileSystem, _ configuration: Configuration, now: Int64, plants: QuorumPlants = []) {
+  /// - Parameter watched: the id and the file of a member of a group that sentinels watch. Such a node may have the
+  ///   only copy, so it refuses damaged data files as a single node does.
+  package init(
+    _ fileSystem: any FileSystem, _ configuration: Configuration, watched: (name: MemberName, path: String)? = nil,
+    now: Int64, plants: QuorumPlants = []
+  ) {
     self.fileSystem = fileSystem
     self.configuration = configuration
     let stored: [UInt8]? =
       configuration.discovers
       ? try? fileSystem.contents(of: configuration.quorumStatePath, byteCountMax: QuorumState.bytesMax) : nil
-    own = stored.flatMap(QuorumState.member(in:)) ?? configuration.quorumMachine?.own
+    own = watched?.name ?? stored.flatMap(QuorumState.member(in:)) ?? configuration.quorumMachine?.own
     member = configuration.hasFellowMembers ? own : nil
+    voucher = watched?.name ?? member
+    statePath = watched?.path ?? configuration.quorumStatePath
     self.now = now
     self.plants = plants
   }
@@ -192,10 +202,10 @@ package struct DataRepair {
   package mutating func promiseAtStart(on present: BootRecord? = nil) throws(AOFError) -> QuorumPromise? {
     var promise: QuorumPromise? = try promiseUnlessCopied()
     // Without a seal, nothing shows that the log has become shorter.
-    if member != nil, !configuration.ternAofChecksums { promise?.distrustFiles() }
+    if voucher != nil, !configuration.ternAofChecksums { promise?.distrustFiles() }
     let isMountedAgain: Bool =
       BootRecord(fileSystem, configuration).flatMap { present?.showsNewMount(since: $0) } ?? false
-    if isMountedAgain, let member, var distrusted: QuorumPromise = promise, distrusted.cleanEnd == nil {
+    if isMountedAgain, let member = voucher, var distrusted: QuorumPromise = promise, distrusted.cleanEnd == nil {
       let event: String = "This member's volume has been mounted again after a crash, and may be an older snapshot."
       notices.append(.warning("\(event) It is not trusted until it has caught up with a leader."))
       distrusted.distrustFiles()
@@ -211,15 +221,11 @@ package struct DataRepair {
   /// agree with each other. An empty file that never changes gives the copy away: its time of change cannot be copied.
   private mutating func promiseUnlessCopied() throws(AOFError) -> QuorumPromise? {
     var promise: QuorumPromise? = try readPromise()
-    let anchor: String = FilePaths.join(configuration.dataDirectory, "tern-quorum.anchor")
-    let origin: String = FilePaths.join(configuration.dataDirectory, "tern-quorum.origin")
-    guard let member, (try? fileSystem.status(of: configuration.dataDirectory))?.identity.isEmpty == false else {
-      return promise
-    }
+    let hasIdentity: Bool = (try? fileSystem.status(of: configuration.dataDirectory))?.identity.isEmpty == false
+    guard let member = voucher, hasIdentity else { return promise }
     // If the disk is full, the next start tries again.
     try? AOFStore.fs { () throws(FileSystemError) in
-      if try fileSystem.status(of: anchor) == nil { try fileSystem.open(anchor, for: .append).close() }
-      let identity: [UInt8] = Array((try fileSystem.status(of: anchor)?.identity ?? "").utf8)
+      let identity: [UInt8] = try anchorIdentity()
       let recorded: [UInt8]? = try fileSystem.contents(of: origin, byteCountMax: 64)
       guard recorded != identity else { return }
       if recorded != nil, var distrusted = promise {
@@ -240,9 +246,25 @@ package struct DataRepair {
     return promise
   }
 
+  private var origin: String { FilePaths.join(configuration.dataDirectory, "tern-quorum.origin") }
+
+  private func anchorIdentity() throws(FileSystemError) -> [UInt8] {
+    let anchor: String = FilePaths.join(configuration.dataDirectory, "tern-quorum.anchor")
+    if try fileSystem.status(of: anchor) == nil { try fileSystem.open(anchor, for: .append).close() }
+    return Array((try fileSystem.status(of: anchor)?.identity ?? "").utf8)
+  }
+
+  /// Records the present directory and boot for a running node that joins a quorum, so that `promiseAtStart` can
+  /// recognize a copy.
+  package func noteOrigin(on present: BootRecord?) {
+    guard let identity: [UInt8] = try? anchorIdentity(), !identity.isEmpty else { return }
+    _ = try? fileSystem.replaceContents(of: origin, with: identity, temporary: origin + ".tmp")
+    present?.write(fileSystem, configuration)
+  }
+
   /// Records that the files are in doubt.
   private func store(_ promise: QuorumPromise, _ member: MemberName) throws(FileSystemError) {
-    let path: String = configuration.quorumStatePath
+    let path: String = statePath
     if let error = try fileSystem.replaceContents(
       of: path, with: QuorumState.encode(promise, member: member), temporary: path + ".tmp")
     {
@@ -254,7 +276,7 @@ package struct DataRepair {
   /// fenced again.
   private mutating func readPromise() throws(AOFError) -> QuorumPromise? {
     guard let own else { return nil }
-    let path: String = configuration.quorumStatePath
+    let path: String = statePath
     let bytes: [UInt8]? = try AOFStore.fs("Fatal: cannot read this member's promises") { () throws(FileSystemError) in
       try fileSystem.contents(of: path, byteCountMax: QuorumState.bytesMax)
     }
@@ -269,7 +291,7 @@ package struct DataRepair {
           .malformed, file: path, offset: 0,
           "Fatal: the file of this member's promises cannot be used: \(error). \(advice)")
       }
-      let reason: String = "\(QuorumState.fileName) is damaged: \(error)"
+      let reason: String = "\(path.split(separator: "/").last ?? "") is damaged: \(error)"
       try AOFStore.fs { () throws(FileSystemError) in
         notices += try configuration.aside(fileSystem).keep([path], because: reason, now: now)
         try fileSystem.remove(path)

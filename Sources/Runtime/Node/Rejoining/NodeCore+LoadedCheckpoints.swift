@@ -9,7 +9,10 @@ extension NodeCore {
   /// checkpoint.
   private static let checkpointDistances: [Int] = [4 << 20, 256 << 10, 8 << 10, 1 << 10]
 
-  private var isStartingMember: Bool { quorum?.hasStarted == false && configuration.hasFellowMembers }
+  private var isStartingMember: Bool { quorum?.hasStarted == false && hasFellowMembers }
+
+  /// Whether another member may come to lead without the end of this member's log.
+  var hasFellowMembers: Bool { configuration.hasFellowMembers || isWatchedMember }
 
   /// A scan whose marks are the positions at which the loader calls `takeLoadedCheckpoint`. The scan has no marks
   /// unless the node is a member that is starting.

@@ -69,6 +69,7 @@ final class ProgramCalls: NodePart {
   var freshAt: Int64?
 
   var isEmpty: Bool { calls.isEmpty }
+  var all: [ProgramCall] { calls.sorted { $0.key < $1.key }.map(\.value) }
   /// A time of the steady clock before which no call times out, or nil if there are no calls.
   var nextDeadline: Int64? { calls.isEmpty ? nil : earliestDeadline }
 

@@ -140,9 +140,10 @@ package final class Relay: NodePart {
     super.init(node.engine, node.effects)
   }
 
-  func adopt(_ configuration: Configuration) {
+  /// - Parameter isWatched: Whether sentinels watch the group. The relay then carries only the program's calls.
+  func adopt(_ configuration: Configuration, isWatched: Bool) {
     follower.memberLogin = configuration.memberLogin
-    follower.forwardsWrites = configuration.membership.forwards
+    follower.forwardsWrites = configuration.membership.forwards && !isWatched
     silentTicksMax = max(configuration.electionTimeout, configuration.ternLease, 600) / Int(Self.tickMilliseconds)
     let isTimeoutGiven: Bool = configuration.membership.electionTimeout > 0
     replacedTicksMax = isTimeoutGiven ? silentTicksMax : 600 / Int(Self.tickMilliseconds)
@@ -164,6 +165,14 @@ package final class Relay: NodePart {
 
   /// Stops waiting for the leader, and fails the call with `reason`.
   package func giveUp(_ call: ProgramCall, reason: String) { follower.giveUp(call, reason: reason) }
+
+  /// Closes all links and fails the program's calls, because this node leaves its quorum.
+  func end(reason: String) {
+    follower.end(reason: reason)
+    leader.closeLinks()
+    engine.deferring.leadingEpoch = nil
+    engine.deferring.reads = false
+  }
 
   // MARK: events
 

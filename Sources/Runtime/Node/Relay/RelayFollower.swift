@@ -155,9 +155,12 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     let since: Int64 = deferral.since ?? clock
     deferral.since = since
     let hasBrokenWatch: Bool = deferral.kind == .transaction && session.gates.contains(.watchBroken)
-    let needsNoLeader: Bool = deferral.kind == .rest || hasBrokenWatch || !engine.gates.contains(.notLeader)
-    if needsNoLeader { return replay(session, with: []) }
     let isProgram: Bool = session.gates.contains(.program)
+    // A watched replica serves its clients without that gate, but its program still needs the leader.
+    let follows: Bool =
+      engine.gates.contains(.notLeader) || member.quorum?.configuration.isWatched == true && !member.leads
+    let needsNoLeader: Bool = deferral.kind == .rest || hasBrokenWatch || !follows
+    if needsNoLeader { return replay(session, with: []) }
     let isPausedForShutdown: Bool = engine.gates.contains(.paused) && member.shutdown.isUnderWay
     if isPausedForShutdown, deferral.kind != .read {
       // Nothing is forwarded during a shutdown, because this member would be gone before the answer arrives. A blocking
@@ -424,6 +427,15 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
       if let session = engine.sessions[id] { loseWatches(of: session) }
     }
     subscribers.end(committed: committed)
+  }
+
+  /// Closes all links, and fails everything that waits for a leader.
+  func end(reason: String) {
+    for link in links { close(link) }
+    failReads()
+    for call in program.all { giveUp(call, reason: reason) }
+    waiting = []
+    awaitedOffset = nil
   }
 
   private func close(_ link: RelayLink) {

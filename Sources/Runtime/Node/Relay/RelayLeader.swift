@@ -95,6 +95,15 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
     return true
   }
 
+  /// Closes the links of all followers. They then learn from their next leader what became of their commands.
+  func closeLinks() {
+    for follower in followersInOrder {
+      forget(follower.session)
+      engine.kill(follower.session)
+    }
+    requests = []
+  }
+
   func serveRequests() {
     guard !requests.isEmpty else { return }
     let batch: [(follower: FollowerConnection, request: RelayRequest)] = requests

@@ -21,6 +21,7 @@ extension NodeCore {
   package func primaryConnected(link: Int, now: Int64) {
     setTime(now)
     describeDataToPrimary()
+    watch.hasOfferedToJoin = upstream.configuration.offersToJoin
     perform(upstream.connected(link: link, now: steadyTime))
     afterLinkEvent()
   }
@@ -105,7 +106,8 @@ extension NodeCore {
     case .stream(let range): apply(UnsafeRawBufferPointer(rebasing: bytes[range]))
     case .streamBytes(let bytes): bytes.withUnsafeBytes { apply($0) }
     case .primarySharesUsers(let isSharing): users?.isLeaderSharing = isSharing
-    case .introduceMember(let link): quorum?.introduce(on: link)
+    case .introduceMember(let link): quorum?.introduce(on: link, source: watch.source)
+    case .invited(let link): takeInvitation(on: link)
     case .welcomed(let link, let epoch, let end, let lease, let isLearner, let lineage):
       welcomed(
         on: link, epoch: epoch, leaderEnd: end, leaseMilliseconds: lease, isLearner: isLearner,

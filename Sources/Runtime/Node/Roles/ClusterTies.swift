@@ -27,7 +27,7 @@ package final class ClusterTies: Sendable {
   /// Called under the node's lock, at each tick and after a change of the role.
   func update(from node: NodeCore) {
     guard current != .sentinels else { return }
-    let isWatched: Bool = node.engine.pubsub.subscriberCount(Self.sentinelChannel) > 0
+    let isWatched: Bool = node.engine.pubsub.subscriberCount(Self.sentinelChannel) > 0 || node.isWatchedMember
     let tie: Tie? = node.configuration.isMember ? .member : isWatched ? .sentinels : node.isReplica ? .replica : nil
     state.store(tie?.rawValue ?? 0, ordering: .relaxed)
   }

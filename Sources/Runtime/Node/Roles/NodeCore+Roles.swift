@@ -48,6 +48,7 @@ extension NodeCore {
     case .mixed(let reason, _): enter(.mixed(reason: reason, isReplica: true))
     default: enter(quorum == nil ? .replica : .follower(isElected: isElected))
     }
+    if isWatchedMember { noteWatchedPrimary() }
     guard !isSame else { return afterEvent() }
     configuration.replicaof = ReplicationSource(.init(host: host, port: port))
     noteNewRole()
@@ -88,9 +89,15 @@ extension NodeCore {
     guard let quorum else { return }
     nameOwnHistory()
     takeWrites(as: .leader(epoch: epoch))
-    quorum.refusals.clear()
     quorum.leadership = Leadership()
+    beginEpoch(epoch)
+  }
+
+  /// Appends the marker of an epoch that this node has begun to lead.
+  func beginEpoch(_ epoch: UInt64) {
+    quorum?.refusals.clear()
     users?.electedAt = steadyTime
+    watch.isFormerPrimary = true
     appendMarker(epoch)
     stepQuorum { $0.markerAppended(end: engine.log.endOffset, now: steadyTime) }
     updateGates()
@@ -98,7 +105,7 @@ extension NodeCore {
   }
 
   /// Gives the log a new name from here on.
-  private func nameOwnHistory() {
+  func nameOwnHistory() {
     engine.effects.commit()
     perform(upstream.stopFollowing(now: steadyTime))
     let forksAt = quorum?.plants.has(.continuesForked) == true ? .max / 8 : engine.log.endOffset
@@ -110,7 +117,7 @@ extension NodeCore {
   }
 
   /// The log continues with this node's own writes, under a new name.
-  private func takeWrites(as role: NodeRole) {
+  func takeWrites(as role: NodeRole) {
     configuration.replicaof = ReplicationSource()
     noteNewRole()
     closeStream()
@@ -228,6 +235,8 @@ extension NodeCore {
 
   /// REPLICAOF host port. The handshake shows whether that server supports epochs.
   func followWithoutEpoch(_ host: String, _ port: Int, _ client: String) {
+    watch.source = .directed
+    if case .primary(let reason)? = watch.departure { watch.departure = .replica(reason: reason) }
     if !upstream.isReplica(of: host, port) {
       stepQuorum { $0.resign("REPLICAOF \(host):\(port) of \(client)") }
       if isMixed { becomeIdle() }

@@ -39,7 +39,7 @@ package struct DirectoryCheck: Sendable {
 
   init(_ node: NodeCore) {
     let log: AOFStore.Configuration = node.configuration.logFiles(tag: "")
-    let promises: [String] = node.quorum == nil ? [] : [node.configuration.quorumStatePath]
+    let promises: [String] = node.quorum == nil ? [] : [node.quorumStatePath]
     directory = node.configuration.dataDirectory
     files = promises + (node.aof.isCurrent ? [log.path(log.manifestName)] : [])
   }

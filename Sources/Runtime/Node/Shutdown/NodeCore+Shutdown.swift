@@ -99,6 +99,9 @@ extension NodeCore {
       }
       coordination?.nextStep = .min
       return proceedToShutdown(save: shutdown.saves, now: false, force: shutdown.isForced, session: nil)
+    case .resigning(let until, _) where isWatchedMember && !watch.isFormerPrimary:
+      guard !holdsWatchedSeat || steadyTime >= until else { return }
+      return proceedToShutdown(save: shutdown.saves, now: false, force: shutdown.isForced, session: nil)
     case .resigning(let until, _):
       guard failover == nil else { return }
       // Repeated, as a sentinel may just have subscribed.
@@ -181,6 +184,8 @@ extension NodeCore {
       }
       log(.notice, "Handing over to other members before shutting down.")
       coordination?.nextStep = .min
+    } else if holdsWatchedSeat {
+      log(.notice, "Giving up the seat in the quorum before shutting down.")
     } else {
       guard seekSuccessor() else { return false }
       log(.notice, "Asking the sentinels for a successor before shutting down.")
@@ -192,7 +197,9 @@ extension NodeCore {
 
   /// Returns whether a replica could take over, and a sentinel has heard the request.
   func seekSuccessor() -> Bool {
-    !isReplica && downstream.replicas.contains(where: \.isOnline) && askForSuccessor() > 0
+    let hasCandidate: Bool =
+      isWatchedMember ? quorum?.machine?.membership.copies == 2 : downstream.replicas.contains(where: \.isOnline)
+    return !isReplica && hasCandidate && askForSuccessor() > 0
   }
 
   /// Publishes `tern-handover,<run id>` to the subscribed sentinels; each one subscribes to every node. The message is
@@ -205,7 +212,7 @@ extension NodeCore {
     _ = notifySentinels("tern-successor,\(process.identity.runID),\(successor.host),\(successor.port)")
   }
 
-  private func notifySentinels(_ text: String) -> Int {
+  func notifySentinels(_ text: String) -> Int {
     let message = Array(text.utf8)
     return message.withUnsafeBytes { message in
       ClusterTies.sentinelChannel.withUnsafeBytes { engine.publish(message, to: $0) }

@@ -22,7 +22,7 @@ extension NodeStatus {
         if node.engine.gates.contains(.emptyStart), let reason = node.safeStart.reason {
           info.field("tern_refusal", reason)
         }
-        for (name, value) in quorumFields { info.field("tern_" + name, value) }
+        for (name, value) in quorumFields + sentinelFields { info.field("tern_" + name, value) }
         if let divergence = node.syncs.divergence { info.field("tern_diverged", divergence) }
         if let wait = node.clusterWait { info.field("tern_cluster_wait", wait) }
         for (name, value) in node.mirrorStatus?.fields ?? [] { info.field("tern_mirror_" + name, value) }

@@ -7,6 +7,8 @@ extension NodeStatus {
   package var isExpendable: Bool {
     if node.membersElect { return node.coordination?.coordinator.isExpendable == true }
     guard node.offersQuorum else { return node.isReplica }
+    if node.isWatchedMember, node.isReplica { return true }
+    if node.isWatchedMember { return node.quorum?.machine?.membership.copies == 2 }
     guard let machine: QuorumMachine = node.quorum?.machine else { return false }
     guard machine.isMember else { return isServing }
     return machine.followers(now: node.steadyTime).close.intersection(machine.membership.names).count
@@ -17,6 +19,7 @@ extension NodeStatus {
   package var isIndispensable: Bool {
     if node.membersElect { return node.coordination?.coordinator.hasNoRedundancy == true }
     guard node.offersQuorum else { return isServing && !node.isReplica }
+    if node.isWatchedMember { return node.leads && node.quorum?.machine?.membership.copies == 1 }
     return isServing && node.quorum?.machine.map { $0.membership.copies >= $0.membership.names.count } == true
   }
 }

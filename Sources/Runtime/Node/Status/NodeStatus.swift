@@ -24,7 +24,7 @@ package struct NodeStatus {
       }
     let membership = machine?.membership ?? QuorumMembership(quorum.configuration)
     var fields: [(String, String)] = [
-      ("durability", "quorum"), ("state", state), ("epoch", "\(machine?.epoch ?? 0)"),
+      ("durability", node.configuration.ternDurability.rawValue), ("state", state), ("epoch", "\(machine?.epoch ?? 0)"),
       ("promise", "\(machine?.promise.epoch ?? 0)"),
       ("history_epoch", "\(quorum.historyEpoch)"), ("member", quorum.configuration.own),
       ("members", membership.names.joined(separator: ",")), ("members_version", "\(membership.version)"),
@@ -69,7 +69,7 @@ package struct NodeStatus {
     info.replicaPriority = node.hasMadeRoom || info.hasDiverged ? 0 : node.configuration.replicaPriority
     info.isReadOnly = node.configuration.replicaReadOnly
     info.isAnnounced = node.configuration.replicaAnnounced
-    info.failoverState = node.failover?.name ?? "no-failover"
+    info.failoverState = node.failover?.name ?? (node.watch.handover == nil ? "no-failover" : "waiting-for-sync")
     info.isIdle = node.isIdle
     info.goneReplicas = node.downstream.replicas.map(\.id).filter {
       node.engine.sessions[Int64($0)]?.gates.contains(.hungUp) == true
@@ -91,12 +91,14 @@ package struct NodeStatus {
     let findings: [String?] = [node.housekeeping.writerWaits.finding(now: node.steadyTime), backup]
     let cautions: [String] = findings.compactMap { $0.map { "This node \($0)." } }
     let differences: [String] = node.quorum?.comparison.findings.notes(steadyTime: node.steadyTime) ?? []
-    let refusals: [String] = node.upstream.refusal.map { ["This node is not connected to its primary. \($0)"] } ?? []
+    let refusal: String? = node.upstream.isReplica ? node.upstream.refusal : nil
+    let refusals: [String] = refusal.map { ["This node is not connected to its primary. \($0)"] } ?? []
     return diagnosisWithoutCoordinator(alarms: alarms) + refusals + differences + cautions + recordReport.notes
   }
 
   private func diagnosisWithoutCoordinator(alarms: [String]) -> [String] {
     guard let machine = node.quorum?.machine, !node.isMixed else { return diagnosisWithoutQuorum + alarms }
+    if node.isWatchedMember { return diagnosis(ofWatched: machine) + alarms }
     guard node.leads else {
       return [
         "UNKNOWN: sentinels hold the elections here, and only the leader knows the members' state.",
@@ -160,6 +162,10 @@ package struct NodeStatus {
   /// Describes what a recovery on this member would keep, and what it may lose.
   package func recoveryReport() throws(CommandError) -> [String] {
     guard let quorum = node.quorum, let machine = quorum.machine else { throw QuorumCommands.asynchronous }
+    guard !node.isWatchedMember else {
+      throw CommandError(
+        "ERR sentinels hold the elections here: use SENTINEL FAILOVER <name> FORCE, or REPLICAOF NO ONE")
+    }
     guard quorum.isReady, !node.shutdown.isUnderWay else {
       throw CommandError("LOADING this member is starting or stopping")
     }

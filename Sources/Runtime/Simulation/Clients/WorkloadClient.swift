@@ -24,6 +24,8 @@ package final class WorkloadClient: SimulatedProcess {
   private var received: [RESPValue] = []
   private var request = 0
   private var written = 0
+  /// The client has asked whether the server is the primary, as Sentinel's clients do after they connect.
+  private var awaitsRole: Bool = false
   private var lastPrimary: (host: String, port: Int)?
 
   init(_ world: World, host: Int, name: String, isReader: Bool, workload: Workload) {
@@ -47,13 +49,13 @@ package final class WorkloadClient: SimulatedProcess {
   /// Token 0 is the pace; any other is the timeout of the request of that number.
   func timer(_ token: Int) {
     guard token == 0 else {
-      if open != nil, token == request { giveUp() }
+      if open != nil || awaitsRole, token == request { giveUp() }
       return
     }
     world.startTimer(host, token: 0, after: Int64.random(in: 1...max(1, workload.period * 2), using: &world.random))
     guard !isStopped, open == nil else { return }
     guard let connection = link.connection else { return findPrimary() }
-    guard link.isConnected else { return }
+    guard link.isConnected, !awaitsRole else { return }
     if let (action, key) = repeated {
       repeated = nil
       world.count(.duplicate)
@@ -90,11 +92,17 @@ package final class WorkloadClient: SimulatedProcess {
 
   private func giveUp() {
     open = nil
+    awaitsRole = false
     link.close(world)
   }
 
   func connected(_ connection: Int, token: Int, failure: String?) {
     link.connected(connection, failure: failure)
+    guard world.watchesGroups, connection == link.connection else { return }
+    awaitsRole = true
+    request += 1
+    world.send(RESPCommand.encode("ROLE"), on: connection, fromClient: true)
+    world.startTimer(host, token: request, after: workload.timeout)
   }
 
   func accepted(_ connection: Int, from address: String) -> Int { 0 }
@@ -102,6 +110,10 @@ package final class WorkloadClient: SimulatedProcess {
   func received(_ bytes: [UInt8], on connection: Int, token: Int, asServer: Bool) {
     guard connection == link.connection else { return }
     link.append(bytes)
+    if awaitsRole, let role: RESPValue = link.nextReply() {
+      awaitsRole = false
+      if role.elements?.first?.text != "master" { giveUp() }
+    }
     while let open, let value = link.nextReply() {
       received.append(value)
       guard received.count == open.replies else { continue }

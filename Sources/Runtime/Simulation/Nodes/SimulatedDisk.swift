@@ -8,12 +8,15 @@ internal import TernNode
 struct SimulatedDisk {
   static let directory: String = "/data"
   private static let snapshotPath = "/data/dump.rdb"
-  private static let promisePath = "/data/tern-quorum.state"
   private static let bytesMax = 64 << 20
   /// The unit in which a disk writes.
   private static let blockBytes = 512
 
   private(set) var files = FaultyFileSystem<MemoryFileSystem>()
+  /// The file of promises, whose name depends on the kind of the node's group.
+  var promisePath: String = "/data/tern-quorum.state"
+  /// The `SavedRole` of a node in a watched group; nil if it has never changed its role.
+  var role: ReplicationSource?
   private var spell: FailingSpell?
   /// All writes fail. Existing files can be read, synced and removed.
   var isFull = false { didSet { planFaults() } }
@@ -34,6 +37,7 @@ struct SimulatedDisk {
   mutating func wipe() {
     files = FaultyFileSystem<MemoryFileSystem>()
     spell = nil
+    role = nil
     isFull = false
     isDamaged = false
     promiseIsInDoubt = false
@@ -171,7 +175,7 @@ struct SimulatedDisk {
     return spell?.count ?? 0
   }
 
-  var promise: [UInt8]? { read(Self.promisePath) }
+  var promise: [UInt8]? { read(promisePath) }
 
   private func read(_ path: String) -> [UInt8]? {
     (try? files.base.contents(of: path, byteCountMax: Self.bytesMax)) ?? nil
@@ -191,7 +195,7 @@ struct SimulatedDisk {
 
   mutating func store(promise bytes: [UInt8]) -> String? {
     do throws(FileSystemError) {
-      let doubt = try replace(Self.promisePath, bytes)
+      let doubt = try replace(promisePath, bytes)
       promiseIsInDoubt = doubt != nil
       return doubt?.description
     } catch {

@@ -57,7 +57,7 @@ package final class SimulatedNode: SimulatedProcess {
 
   package var address: String { World.address(host) }
   /// Whether it acknowledges by quorum; the group may count it or not.
-  package var isMember: Bool { configuration.ternDurability == .quorum }
+  package var isMember: Bool { configuration.ternDurability == .quorum || core?.isWatchedMember == true }
   /// The node's name in its quorum, and the latest leader that counted it; nil for a node without a quorum.
   private(set) var memberName: MemberName?
   private var lastMembership: QuorumMembership?
@@ -164,7 +164,9 @@ package final class SimulatedNode: SimulatedProcess {
     self.core = core
     core.process.memory.systemBytes = memoryBytes ?? 0
     world.onStart?(core)
-    var repair: DataRepair = DataRepair(disk.files, disk.withDirectory(core.configuration), now: now, plants: plants)
+    let stored: Configuration = disk.withDirectory(core.configuration)
+    if world.watchesGroups, stored.joinsWatchedGroup { prepareToJoin(core, stored) }
+    var repair = DataRepair(disk.files, stored, watched: core.watchedIdentity, now: now, plants: plants)
     memberName = repair.own
     let remembered = remembersWhenDown
     defer { for notice in repair.notices { world.note("\(name): \(notice.text)") } }
@@ -199,6 +201,14 @@ package final class SimulatedNode: SimulatedProcess {
     core.followConfiguredPrimary(now: now)
     world.startTimer(host, token: 0, after: 100)
     settle()
+  }
+
+  /// Like the driver, gives the node its saved role and its past in a watched group.
+  private func prepareToJoin(_ core: NodeCore, _ stored: Configuration) {
+    core.start(following: (disk.role ?? configuration.replicaof).address)
+    disk.promisePath = stored.watchedStatePath ?? disk.promisePath
+    core.prepareToJoin(WatchedPast(path: disk.promisePath, in: disk.files), statePath: disk.promisePath)
+    core.plant(plants)
   }
 
   func crash() {
@@ -464,7 +474,12 @@ package final class SimulatedNode: SimulatedProcess {
     case .inspect(.setAside), .inspect(.setAsideTail): break
     case .reloadLog(let end): later(extra: 20) { $0.log?.reload(core, upTo: end, now: $0.now) }
     case .rewriteConfiguration(let session): core.completeHostWait(session, failure: nil, now: now)
-    case .saveRole: break
+    case .saveRole:
+      later { node in
+        guard let (source, change) = core.settledRole else { return }
+        node.disk.role = source
+        core.roleSaveEnded(change: change, now: node.now)
+      }
     case .listen(let relisten): core.listened(relisten, succeeded: true, now: now)
     case .startAOF where core.pendingTruncation != nil:
       later { if core.pendingTruncation != nil { $0.rewriteLog(anew: true) } }

@@ -71,6 +71,9 @@ package final class SimulatedSentinel: SimulatedProcess {
     core = nil
   }
 
+  /// The sentinel has no volume, so its next start is like its first.
+  package func loseState() { disk = [] }
+
   func timer(_ token: Int) {
     timerAt = nil
     core?.tick(now: now)
@@ -167,7 +170,7 @@ package final class SimulatedSentinel: SimulatedProcess {
     case .send(let id, let arguments):
       guard let link = links[id] else { return }
       world.send(RESPCommand.encode(arguments), on: link.connection, fromClient: true)
-      guard arguments.count == 6, arguments[1] == Array("PROMOTE".utf8),
+      guard arguments.count >= 6, arguments[1] == Array("PROMOTE".utf8),
         let host = world.connections[link.connection]?.server
       else {
         return
@@ -179,8 +182,9 @@ package final class SimulatedSentinel: SimulatedProcess {
       serve(client: Int(client.rawValue))
     case .publish: break
     case .log(let level, let text):
-      if level >= .warning { world.note("\(name): \(text)") }
-      if text.hasPrefix("+selected-slave"), text.contains("too few members remember") { world.ledger.noteDisaster() }
+      if level >= (world.watchesGroups ? .notice : .warning) { world.note("\(name): \(text)") }
+      let acceptsLoss: Bool = text.contains("too few members remember") || text.contains("#forced")
+      if text.hasPrefix("+selected-slave"), acceptsLoss { world.ledger.noteDisaster() }
     case .persist(let lines): persist(lines)
     case .resolve(let hostname): core?.resolved(hostname: hostname, address: nil, now: now)
     case .runScript(let id, _, _): core?.scriptEnded(id, exitCode: 0, signal: 0, now: now)
@@ -205,11 +209,14 @@ package final class SimulatedSentinel: SimulatedProcess {
     }
   }
 
-  /// As an operator does.
-  func askForFailover(isCoordinated: Bool) {
-    let words = ["SENTINEL", "FAILOVER", "mymaster"] + (isCoordinated ? ["COORDINATED"] : [])
+  /// Runs a command of an operator, without waiting for its reply.
+  package func take(_ words: [String]) {
     core?.command(words.map { Array($0.utf8) }, from: SentinelClientID(rawValue: 0), now: now)
     settle()
+  }
+
+  func askForFailover(isCoordinated: Bool) {
+    take(["SENTINEL", "FAILOVER", "mymaster"] + (isCoordinated ? ["COORDINATED"] : []))
   }
 
   /// Where this sentinel believes the primary to be.

@@ -177,6 +177,7 @@ extension World {
     recur(faults.lostMajorityPeriod, until: end) { $0.loseMajorityOfDisks() }
     recur(faults.checkPeriod, until: end) { $0.presentLeader?.node.take(["TERN", "CHECK"]) }
     if faults.ambushShare > 0 { ambushesEnd = end }
+    recur(faults.seatPeriod, until: end) { WatchedGroup(in: $0).changeReplicaPriority() }
     recur(faults.halfResetPeriod, until: end) { $0.resetHalf() }
     recur(faults.firewallPeriod, until: end) { world in
       if let host = nodes.randomElement(using: &world.random) { world.rejectPeers(of: host) }
@@ -256,6 +257,11 @@ extension World {
       count(.rot)
       noteFault("\(processes[host].name) has \(damage)")
     }
+    if let sentinel = processes[host] as? SimulatedSentinel, draws(faults.sentinelWipeShare) {
+      count(.wipedSentinel)
+      noteFault("\(sentinel.name) has lost its state")
+      sentinel.loseState()
+    }
     if isWiped {
       count(.wipe)
       noteFault("the disk of \(processes[host].name) is lost")
@@ -286,6 +292,7 @@ extension World {
   /// will remember their data.
   func mayForget(_ hosts: [Int], wiped: Set<Int> = []) -> Bool {
     guard faults.sparesQuorum else { return true }
+    guard !watchesGroups else { return WatchedGroup(in: self).survives(crashOf: hosts, wiped: wiped) }
     return countingMemberships.allSatisfy { membership in
       isSpared(membership) { hosts.contains($0.host) ? !wiped.contains($0.host) && $0.remembersWhenDown : $0.remembers }
     }

@@ -92,16 +92,23 @@ extension World {
     }
     // One knows the others, and one only itself: both configurations are possible.
     for i in 0..<setup.spares { start("spare-\(i)", i == 0 ? names : []) }
-    for i in 0..<setup.sentinels {
-      let sentinel = SimulatedSentinel(
-        self, host: processes.count, name: "sentinel-\(i)",
-        directives: [
-          "sentinel monitor mymaster \(World.address(0)) 6379 \(setup.sentinels / 2 + 1)",
-          "sentinel down-after-milliseconds mymaster \(setup.downAfter)", "sentinel failover-timeout mymaster 6000",
-        ])
-      sentinel.plants = setup.plants
-      processes.append(sentinel)
-    }
+    setup.addSentinels(to: self)
     for process in processes { process.start() }
+  }
+}
+
+extension QuorumSetup {
+  /// Adds the sentinels, which monitor the first host, without starting them.
+  func addSentinels(to world: World) {
+    for i in 0..<sentinels {
+      let sentinel = SimulatedSentinel(
+        world, host: world.processes.count, name: "sentinel-\(i)",
+        directives: [
+          "sentinel monitor mymaster \(World.address(0)) 6379 \(sentinels / 2 + 1)",
+          "sentinel down-after-milliseconds mymaster \(downAfter)", "sentinel failover-timeout mymaster 6000",
+        ])
+      sentinel.plants = plants
+      world.processes.append(sentinel)
+    }
   }
 }

@@ -9,6 +9,8 @@ struct CheckedLog {
   fileprivate var fullSyncs: Int = 0
   /// Where it could have continued when it sent its latest PSYNC.
   fileprivate var fork: Int64?
+  /// Its replication id at that time.
+  fileprivate var requestedID: String = ""
 }
 
 /// Checks rule 17, and the limit on a node's memory.
@@ -40,6 +42,7 @@ extension World {
   /// A member sends PSYNC.
   func noteRequest(of node: SimulatedNode, _ core: NodeCore) {
     let fork: Int64? = core.fork?.offset
+    node.checkedLog.requestedID = "\(core.history.replid)"
     node.checkedLog.fork = fork.flatMap {
       $0 == core.engine.log.endOffset || node.log?.canReload(upTo: $0) == true ? $0 : nil
     }
@@ -51,6 +54,9 @@ extension World {
       leader.engine.log.startOffset <= fork,
       leader.engine.log.endOffset - fork <= leader.configuration.replBacklogSize
     else { return }
+    // A leader that has joined its watched group later does not know the replication ids of earlier epochs.
+    let requested = HistoryPosition(replid: node.checkedLog.requestedID, offset: fork)
+    if leader.isWatchedMember, !leader.includes(requested) { return }
     ledger.note(
       """
       \(node.name) gets a needless full sync: it shares the log up to offset \(fork) with its leader, which has \

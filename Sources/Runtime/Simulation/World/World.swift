@@ -57,6 +57,8 @@ package final class World {
   package var discovery: (SimulatedNode) -> [Int]? = { $0.world.nodes.filter(\.isUp).map(\.host) }
   /// Nodes with `appendonly yes` read the log from their files when it has left their memory.
   package var servesReplicasFromDisk: Bool = false
+  /// Plain nodes join a quorum when sentinels watch them. Otherwise they follow Redis's rules, as without a directory.
+  package var watchesGroups: Bool = false
   /// With 0 no text is produced; the same seed can produce it later.
   package var transcriptLinesMax = 20_000
   package private(set) var eventCount = 0

@@ -22,6 +22,8 @@ struct Cluster: Sendable {
     var waiting: String?
     /// The address of its own console.
     var page: String?
+    /// Whether it is a member of the quorum of a group that sentinels watch. nil in any other cluster.
+    var isMember: Bool?
   }
 
   struct Sentinel: Sendable {
@@ -32,6 +34,7 @@ struct Cluster: Sendable {
   }
 
   var name: String?
+  /// `async`, `quorum`, or `auto` for a quorum whose members follow the primary's replicas.
   var durability = "async"
   var epoch: Int64?
   var waiting: String?
@@ -54,7 +57,7 @@ extension Cluster.Node {
       "isSelf": .bool(isSelf),
       "offset": JSON(offset), "lag": JSON(lag), "delay": delay.map { .double($0) } ?? .null, "epoch": JSON(epoch),
       "waiting": JSON(waiting),
-      "page": JSON(page),
+      "page": JSON(page), "isMember": isMember.map { .bool($0) } ?? .null,
     ]
   }
 }
@@ -78,7 +81,8 @@ extension Cluster {
     ownNode.offset = info.integer(isPrimary ? "master_repl_offset" : "slave_repl_offset")
     ownNode.waiting = info["tern_refusal"] ?? info["tern_cluster_wait"]
     if info["loading"] == "1" { ownNode.condition = .loading }
-    durability = info["tern_durability"] ?? "async"
+    // A node with `auto` has a state only while it has a quorum.
+    durability = info["tern_state"] == nil ? "async" : info["tern_durability"] ?? "async"
     epoch = ownNode.epoch
     waiting = ownNode.waiting
 
@@ -100,9 +104,16 @@ extension Cluster {
       nodes.append(ownNode)
     }
     let ownName: String? = info["tern_member"]
-    let listed: [String] = info["tern_members"]?.split(separator: ",").map(String.init).filter { $0 != ownName } ?? []
+    let names: [String] = info["tern_members"]?.split(separator: ",").map(String.init) ?? []
+    let known: KnownNodes = KnownNodes(text: info["tern_nodes"] ?? "")
+    let listed: [String] = names.filter { $0 != ownName }.compactMap {
+      durability == "auto" ? known.address(of: $0)?.description : $0
+    }
     for other in listed.map({ Node(address: $0, condition: isPrimary ? .down : .up) }) {
       if !nodes.contains(where: { $0.address == other.address }) { nodes.append(other) }
+    }
+    for i in nodes.indices where durability == "auto" {
+      nodes[i].isMember = nodes[i].isSelf ? names.contains(ownName ?? "") : listed.contains(nodes[i].address)
     }
     for greeting in greetings {
       name = name ?? greeting.group
@@ -187,7 +198,7 @@ extension Cluster {
   ) {
     name = master["name"]
     epoch = Self.epoch(master)
-    durability = master["tern-durability"].map { $0 == "quorum" ? "quorum" : "async" } ?? "async"
+    durability = master["tern-durability"].map { ["quorum", "auto"].contains($0) ? $0 : "async" } ?? "async"
     waiting = master["failover-refusal"]
     let runID = info?["run_id"]
     var primary = Node(report: master, role: .primary, runID: runID)
@@ -204,6 +215,9 @@ extension Cluster {
     for (i, report) in ([master] + replicas).enumerated() {
       nodes[i].page = report["runid"].flatMap { consoles[$0] }?.page(onHostOf: nodes[i].address)
     }
+    let members: [String] =
+      (master["tern-members"] ?? "").split(separator: " ").compactMap { ServerAddress(String($0))?.bracketed }
+    for i in nodes.indices where durability == "auto" { nodes[i].isMember = members.contains(nodes[i].address) }
     if let info { refine(with: info) }
     sentinels = [Sentinel(address: ownSentinel, isSelf: true, epoch: epoch)]
     for report in others {

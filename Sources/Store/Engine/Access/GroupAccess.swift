@@ -16,7 +16,7 @@ extension AccessControl {
   /// Commands that Tern's sentinels send in addition to Redis's. None is more powerful than SLAVEOF.
   private static let failoverCommands: Set<String> = [
     "tern|prepare", "tern|fence", "tern|promote", "tern|follow", "failover", "client|pause", "client|unpause",
-    "client|durability",
+    "client|durability", "tern|record", "tern|renew", "tern|watch",
   ]
   private static let sentinelCommands: Set<String> = failoverCommands.union([
     "ping", "info", "role", "multi", "exec", "slaveof", "config|rewrite", "client|setname", "client|kill",

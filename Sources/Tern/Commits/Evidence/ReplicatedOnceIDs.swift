@@ -19,10 +19,10 @@ package final class ReplicatedOnceIDs: KeyFollower, @unchecked Sendable {
 
   private init(_ core: NodeCore) { self.core = core }
 
-  /// Starts following the records of `once:` calls, if the node uses quorum durability and does not follow them yet.
+  /// Starts following the records of `once:` calls, as soon as the node has a quorum.
   package static func install(in core: NodeCore) {
-    guard core.configuration.ternDurability == .quorum, !core.engine.derived.followers.contains(where: { $0 is Self })
-    else { return }
+    core.program.joinedQuorum = { install(in: $0) }
+    guard core.quorum != nil, !core.engine.derived.followers.contains(where: { $0 is Self }) else { return }
     core.engine.derived.add(ReplicatedOnceIDs(core))
   }
 

@@ -7,6 +7,13 @@ import { h } from "./dom.js";
 import { ago, bytes, count, duration, number, time } from "./format.js";
 import { live, pageOf, roleNames } from "./live.js";
 
+// What an acknowledgement means, by the cluster's durability.
+const promises = {
+  quorum: "A write is acknowledged when a majority has it, so no failover can lose it.",
+  auto: "A write is acknowledged when two members have it, or the only member, so no failover can lose it.",
+  async: "A write is acknowledged at once, so a failover can lose the last ones.",
+};
+
 export const clusterView = { title: "Cluster", draw };
 
 function draw() {
@@ -50,9 +57,7 @@ function group(cluster, isNamed) {
       h("h2", null, isNamed || cluster.name ? cluster.name : isAlone ? "One node" : "Replication"),
       !isAlone && h("span", { class: "chip" }, count(all.length, "node")),
       cluster.epoch !== null && h("span", { class: "chip" }, `epoch ${number(cluster.epoch)}`),
-      !isAlone && h("p", { class: "dim" }, cluster.durability === "quorum"
-        ? "A write is acknowledged when a majority has it, so no failover can lose it."
-        : "A write is acknowledged at once, so a failover can lose the last ones.")),
+      !isAlone && h("p", { class: "dim" }, promises[cluster.durability])),
     h("div", { class: "diagram" },
       h("div", { class: "leader" }, leader ? card(leader, cluster, others) : vacancy(cluster)),
       others.length > 0 && [
@@ -86,6 +91,7 @@ function card(node, cluster, others) {
       h("span", { class: "light", "aria-hidden": "true" }), role[0].toUpperCase() + role.slice(1), node.isSelf && h("span", { class: "chip" }, "this page")),
     h(page ? "a" : "span", { class: "address", href: page, title: page && "Open the page of this node" }, node.address),
     h("p", { class: "condition" }, condition(node, names)),
+    typeof node.isMember === "boolean" && h("p", { class: "dim" }, node.isMember ? "Member of the quorum" : "Not a member"),
     node.waiting && h("p", { class: "reason" }, node.waiting),
     node.state !== "down" && h("p", { class: "position" }, [
       node.offset !== null && `offset ${number(node.offset)}`,
