@@ -74,7 +74,16 @@ public final class Console: Service, Sendable {
   ///
   /// - Parameter services: if given, the console also shows the job queues and recurring tasks that the program has
   ///   created from these services.
-  public init(_ node: Node, configuration: Configuration = Configuration(), services: Services? = nil) {
+  public convenience init(_ node: Node, configuration: Configuration = Configuration(), services: Services? = nil) {
+    self.init(host: node.host, configuration: configuration, services: services)
+  }
+
+  /// Creates a console for a sentinel, which shows the groups that it watches. The sentinel need not have started yet.
+  public convenience init(_ sentinel: Sentinel, configuration: Configuration = Configuration()) {
+    self.init(host: sentinel.host.node, configuration: configuration, services: nil)
+  }
+
+  private init(host: NodeHost, configuration: Configuration, services: Services?) {
     self.configuration = configuration
     var settings = ConsoleSite.Settings()
     settings.mayWrite = configuration.allowsWrites
@@ -87,7 +96,7 @@ public final class Console: Service, Sendable {
         }
       }
     }
-    site = ConsoleSite(node.host, settings)
+    site = ConsoleSite(host, settings)
   }
 
   /// The port on which the console is listening; `nil` while the console is not running, or if it has no port of its

@@ -1,6 +1,9 @@
 import Foundation
-import Tern
+import TernNode
+import TestSupport
 import Testing
+
+@testable import Tern
 
 #if Configuration
   import Configuration
@@ -91,6 +94,19 @@ import Testing
       #expect { try Node.Configuration(reader: wrong) } throws: { ($0 as? TernError)?.code == .configuration }
     }
   #endif
+
+  @Test func `a redis.conf alone has Redis's defaults for the port and the addresses`() throws {
+    let directory = try TemporaryDirectory()
+    var configuration = Node.Configuration()
+    configuration.file = directory.file("redis.conf")
+    try "maxmemory 100mb\n".write(toFile: directory.file("redis.conf"), atomically: true, encoding: .utf8)
+    let alone = try configuration.validated()
+    #expect(alone.port == 6379 && alone.bind.addresses == ["*", "-::*"] && alone.protectedMode)
+    configuration.directory = directory.file("data")
+    #expect(try configuration.validated().port == 0)
+    configuration.port = 7000
+    #expect(try configuration.validated().bind.addresses == ["127.0.0.1"])
+  }
 
   @Test func `a redis.conf decides the port unless the program does`() throws {
     // A free port.

@@ -1,6 +1,9 @@
 import Foundation
+import Logging
+import ServiceLifecycle
 import Tern
 import Testing
+import UnixSignals
 
 // The Swift code of the pages in Sources/Tern/Tern.docc, compiled. Each block also stands here, line by line. Some of
 // it is run.
@@ -368,5 +371,24 @@ enum DocumentationSnippets {
       if count == 1 { db.expire("rate:\(user)", in: .seconds(60)) }
       return count <= limit
     }
+  }
+}
+
+enum SentinelSnippets {
+  static func alone(logger: Logger) throws -> ServiceGroup {
+    let sentinel = try Sentinel(configuration: .init(file: "sentinel.conf"))
+    let services = ServiceGroup(services: [sentinel], logger: logger)
+    return services
+  }
+
+  static func besideNode(hostName: String, password: String, logger: Logger) async throws {
+    let first = Node.Configuration.Endpoint(host: "a.internal", port: 6379)
+    var configuration = Node.Configuration(port: 6379, directory: "data", password: password)
+    configuration.addresses = ["*"]
+    configuration.replicaOf = hostName == "a.internal" ? nil : first
+
+    let node = try Node(configuration: configuration)
+    let sentinel = try Sentinel(configuration: .init(primary: first, directory: "data", password: password))
+    try await ServiceGroup(services: [sentinel, node], gracefulShutdownSignals: [.sigterm], logger: logger).run()
   }
 }

@@ -114,10 +114,11 @@ extension Node {
     }
 
     /// The port on which the node serves Redis clients. With 0, the system chooses a port, which ``Node/port`` returns.
-    /// If nil, the node uses the port in `file`, or opens no port.
+    /// If nil, the node listens as ``file`` says. Without a file, it opens no port.
     public var port: Int?
-    /// The addresses to listen on. If nil, the node uses the addresses in `file`. Without those, it listens on
-    /// 127.0.0.1, or on all addresses if it is a member of a cluster that spans several hosts.
+    /// The addresses to listen on. If nil, the node uses the addresses in ``file``. Without those, it listens on
+    /// 127.0.0.1. It listens on all addresses instead if it is a member of a cluster that spans several hosts, or if it
+    /// has a file and no ``port``. As in Redis, other hosts then need a password, or `protected-mode no`.
     public var addresses: [String]?
     /// The path of a Unix socket on which the node also listens, or nil for none.
     public var unixSocket: String?
@@ -179,7 +180,8 @@ extension Node {
     /// The path of a redis.conf to start from. It changes only the settings that it states. Properties that are set in
     /// this configuration override the file, except ``persistence``.
     ///
-    /// Without a ``directory``, the node stores its data as `tern-server` would with this file.
+    /// Without a ``directory``, the node stores its data as `tern-server` would with this file. If it has no ``port``
+    /// either, it also listens as `tern-server` would: on port 6379, unless the file says otherwise.
     public var file: String?
     /// The coder that encodes and decodes the program's own types, for a typed ``Key``. The default is JSON.
     public var coder: any ValueCoder = .json
@@ -328,8 +330,9 @@ extension Node.Configuration {
       lines.append(name + " " + values.map { QuotedArguments.quote(Array($0.utf8)) }.joined(separator: " "))
     }
     // Defaults of redis-server that a library must not apply without being asked.
-    add("port", "0")
-    if spansHosts { add("bind", "*", "-::*") } else { add("bind", "127.0.0.1") }
+    let leavesPortToFile: Bool = file != nil && port == nil
+    if !leavesPortToFile || directory != nil { add("port", "0") }
+    if spansHosts || leavesPortToFile { add("bind", "*", "-::*") } else { add("bind", "127.0.0.1") }
     switch chosenPersistence {
     case .none?: add("save", "")
     case .snapshots?, nil: break
