@@ -42,8 +42,24 @@ refuses file "Not a directory"
 
 echo 'requirepass secret' >"$work/secret.conf"
 chmod 600 "$work/secret.conf"
-run unreadable -v "$work/secret.conf:/etc/redis.conf" docker-entrypoint.sh tern-server /etc/redis.conf
+run unreadable -u 999:999 -v "$work/secret.conf:/etc/redis.conf" docker-entrypoint.sh tern-server /etc/redis.conf
 refuses unreadable "can't open config file '/etc/redis.conf': Permission denied (it belongs to user 0"
+
+mkdir -p "$work/project"
+touch "$work/project/notes.txt"
+run private -v "$(volume project)" -v "$work/secret.conf:/etc/redis.conf:ro" docker-entrypoint.sh /etc/redis.conf
+eventually 20 says private "Ready to accept connections"
+ask private ping | grep -q NOAUTH || broken "a configuration with mode 600 was not read" "$(log_of private)"
+end private TERM
+[ "$(stat -c %u "$work/project/notes.txt")" = 0 ] || broken "the image has taken a file that is not the server's"
+
+mkdir -p "$work/watcher"
+echo 'sentinel monitor mymaster 127.0.0.1 6379 2' >"$work/watcher/sentinel.conf"
+chmod 600 "$work/watcher/sentinel.conf"
+run watcher -v "$(volume unused)" -v "$work/watcher:/etc/redis" docker-entrypoint.sh redis-sentinel \
+  /etc/redis/sentinel.conf
+eventually 20 grep -q 'sentinel myid' "$work/watcher/sentinel.conf"
+end watcher TERM
 
 mkdir -p "$work/full" "$work/config"
 mount -t tmpfs -o size=4m tmpfs "$work/full"
