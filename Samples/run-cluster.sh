@@ -1,8 +1,10 @@
 #!/usr/bin/env bash
-# Runs three Swift programs that embed a node (Samples/SampleNode), three sentinels, and a client that counts.
+# Runs three Swift programs that embed a node (Samples/SampleNode), three that embed a sentinel
+# (Samples/SampleSentinel), and a client that counts. It fails if an acknowledged increment is lost.
 #
 #   Samples/run-cluster.sh                  the live view, until Ctrl-C; kill any of the six processes meanwhile
 #   Samples/run-cluster.sh --kill-master    kills the master while the counter counts
+#   Samples/run-cluster.sh --cut-off-master --server redis-server    the fault by which Redis loses most
 #   Samples/run-cluster.sh --kill-master --rounds 10 --base-port 7000 --sentinel-base-port 7010 --directory /tmp/cluster
 #   Samples/run-cluster.sh --help           all options
 set -euo pipefail

@@ -146,7 +146,7 @@ ROOT
 need_build_packages() { need_packages liblz4-dev pkg-config git ca-certificates; }
 
 # The programs of run-cluster.sh. Tests/run.sh builds them too, in the same folder.
-cluster_sample=(ThreeNodeCluster SampleNode tern-server Counter)
+cluster_sample=(ThreeNodeCluster SampleNode SampleSentinel tern-server Counter)
 
 # build_programs CONFIGURATION PROGRAM…: a plain `debug` or `release` build of these and nothing else. Sets `binaries` to their folder. Shows
 # the progress, and the compiler's output only if the build fails.

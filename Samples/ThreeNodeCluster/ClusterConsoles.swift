@@ -1,6 +1,6 @@
 import SampleSupport
 
-/// The web consoles of the members that run tern-server.
+/// The web consoles of the members that have one.
 struct ClusterConsoles: Sendable {
   private(set) var ports: [ClusterLayout.Member: Int] = [:]
 
@@ -12,7 +12,7 @@ struct ClusterConsoles: Sendable {
   /// - Parameter basePort: of the first sentinel's console. The other sentinels and the servers follow.
   init(_ programs: [ClusterLayout.Member: String], _ layout: ClusterLayout, basePort: Int) {
     for (i, member) in (layout.sentinels + layout.redis).enumerated() {
-      guard programs[member]?.split(separator: "/").last?.contains("tern") == true else { continue }
+      guard programs[member].map(ClusterPrograms.hasConsole) == true else { continue }
       if LoopbackPort.trouble(with: basePort + i) == nil { ports[member] = basePort + i }
     }
   }

@@ -37,7 +37,7 @@ struct ClusterLayout: Sendable {
   func path(_ name: String) -> String { directory + "/" + name }
   func configurationFile(of member: Member) -> String { path(member.name + ".conf") }
   func logFile(of member: Member) -> String { path(member.name + ".log") }
-  /// Where the program that embeds a node prints its own lines.
+  /// Where the program that embeds a node or a sentinel prints its own lines.
   func outputFile(of member: Member) -> String { path(member.name + ".out") }
   /// Where a data server keeps its RDB and AOF files.
   func dataDirectory(of member: Member) -> String { path(member.name) }

@@ -56,6 +56,9 @@ struct ClusterObserver: Sendable {
     return false
   }
 
+  /// The first line of the first sentinel's `TERN DOCTOR`; nil without an answer.
+  func verdict() async -> String? { await sentinelProbes.first?.verdict() }
+
   /// Waits for a whole cluster (see `ClusterSnapshot.missing`) whose sentinels can reach a quorum.
   @discardableResult
   func waitUntilWhole(within limit: Duration) async throws -> ClusterSnapshot {

@@ -31,10 +31,13 @@ actor ClusterProcesses {
     guard !isStopping else { return }
     guard let program = programs[member] else { throw ClusterFailure("no program for \(member.name)") }
     var arguments = [layout.configurationFile(of: member)]
-    if member.kind == .sentinel { arguments.append("--sentinel") }
+    let isEmbedded: Bool = ClusterPrograms.embedsLibrary(program)
+    if member.kind == .sentinel, !isEmbedded { arguments.append("--sentinel") }
     // Not in the file, which redis-server must be able to read.
-    if let port = consoles.ports[member] { arguments += ["--console", "\(port)", "--console-writes", "yes"] }
-    let output: String? = ClusterPrograms.isSampleNode(program) ? layout.outputFile(of: member) : nil
+    if let port: Int = consoles.ports[member] {
+      arguments += isEmbedded ? ["\(port)"] : ["--console", "\(port)", "--console-writes", "yes"]
+    }
+    let output: String? = isEmbedded ? layout.outputFile(of: member) : nil
     do {
       children[member] = try ChildProcess(
         executable: program, arguments: arguments, log: layout.logFile(of: member), output: output)

@@ -4,9 +4,14 @@ import SampleSupport
 enum ClusterPrograms {
   /// The Swift program that embeds a node, in Samples/SampleNode.
   private static let sampleNode: String = "SampleNode"
-  private static let ternServer: String = "tern-server"
+  /// The Swift program that embeds a sentinel, in Samples/SampleSentinel.
+  private static let sampleSentinel: String = "SampleSentinel"
 
-  static func isSampleNode(_ path: String) -> Bool { path.split(separator: "/").last == sampleNode[...] }
+  private static func name(of path: String) -> String { String(path.split(separator: "/").last ?? "") }
+
+  static func embedsLibrary(_ path: String) -> Bool { [sampleNode, sampleSentinel].contains(name(of: path)) }
+  static func isTern(_ path: String) -> Bool { embedsLibrary(path) || name(of: path).contains("tern") }
+  static func hasConsole(_ path: String) -> Bool { isTern(path) && name(of: path) != sampleNode }
 
   /// Returns the path for each member.
   ///
@@ -20,9 +25,9 @@ enum ClusterPrograms {
     for (data, sentinel) in zip(layout.redis, layout.sentinels) {
       let server: String = try path(of: choice(for: data, in: servers), default: sampleNode, option: "--server")
       // SampleNode cannot run as a sentinel; the other servers can.
-      let sentinelName: String? = choice(for: sentinel, in: sentinels) ?? (isSampleNode(server) ? nil : server)
+      let sentinelName: String? = choice(for: sentinel, in: sentinels) ?? (embedsLibrary(server) ? nil : server)
       paths[data] = server
-      paths[sentinel] = try path(of: sentinelName, default: ternServer, option: "--sentinel-server")
+      paths[sentinel] = try path(of: sentinelName, default: sampleSentinel, option: "--sentinel-server")
     }
     return paths
   }

@@ -13,11 +13,12 @@ struct ClusterSession: Sendable {
   /// Continue until Ctrl-C after the rounds (if any) have finished.
   let stay: Bool
   let duration: Double?
-  let requireNoLoss: Bool
+  let fault: FailoverRound.Fault
   let electionLimit: Duration
   /// How long a member that the user has broken stays out.
   let downTime: Duration
 
+  private let runsOnlyTern: Bool
   private let processes: ClusterProcesses
   private let observer: ClusterObserver
   private let workload: CounterWorkload
@@ -28,14 +29,15 @@ struct ClusterSession: Sendable {
   /// How long each server may take to save its data before `kill -9`.
   private static let stopGrace = Duration.seconds(10)
   private static let bookkeepingEvents: Set<Substring> = [
-    "sentinel", "slave", "role-change", "new-epoch", "config-update-from", "selected-slave",
+    "sentinel", "slave", "role-change", "new-epoch", "config-update-from", "selected-slave", "fence-sent",
+    "fence-answer",
   ]
 
   init(
     layout: ClusterLayout, programs: [ClusterLayout.Member: String], consoles: ClusterConsoles, console: Console,
     rate: Int,
     roundCount: Int, stay: Bool,
-    duration: Double?, requireNoLoss: Bool, electionLimit: Duration, downTime: Duration
+    duration: Double?, fault: FailoverRound.Fault, electionLimit: Duration, downTime: Duration
   ) {
     self.layout = layout
     self.consoles = consoles
@@ -44,7 +46,8 @@ struct ClusterSession: Sendable {
     self.roundCount = roundCount
     self.stay = stay
     self.duration = duration
-    self.requireNoLoss = requireNoLoss
+    self.fault = fault
+    runsOnlyTern = programs.values.allSatisfy(ClusterPrograms.isTern)
     self.electionLimit = electionLimit
     self.downTime = downTime
     processes = ClusterProcesses(layout: layout, programs: programs, consoles: consoles)
@@ -113,7 +116,7 @@ struct ClusterSession: Sendable {
     case .signal: if roundCount > 0 && !stay { throw ExitCode(130) }
     case .storyOver: break
     }
-    if requireNoLoss && ledger.lost > 0 {
+    if ledger.lost > 0 {
       throw ClusterFailure("at least \(ledger.lost) acknowledged increments were lost")
     }
   }
@@ -122,13 +125,14 @@ struct ClusterSession: Sendable {
   /// ends.
   private func story() async throws {
     console.event("starting \(layout.members.map(\.name).joined(separator: ", "))")
-    let outputs: [FileTail] = layout.redis.map { FileTail(path: layout.outputFile(of: $0)) }
+    let outputs: [FileTail] = layout.members.map { FileTail(path: layout.outputFile(of: $0)) }
     try await startMembers()
     try await withThrowingTaskGroup(of: Void.self) { group in
-      for (member, output) in zip(layout.redis, outputs) { group.addTask { await follow(output, of: member) } }
+      for (member, output) in zip(layout.members, outputs) { group.addTask { await follow(output, of: member) } }
       for sentinel in layout.sentinels { group.addTask { await followEvents(of: sentinel) } }
       if console.isLive { group.addTask { await refreshView() } }
       let whole = try await observer.waitUntilWhole(within: Self.startLimit)
+      try await showVerdict()
       console.event("the cluster is complete: the master is \(whole.master?.member.name ?? "?")")
       if !console.isLive { group.addTask { await refreshView() } }
       console.show(await view(whole).lines, important: true)
@@ -154,15 +158,15 @@ struct ClusterSession: Sendable {
   private func startMembers() async throws {
     for member in layout.redis {
       try await processes.start(member)
-      if member.index == 0 { try await waitBriefly { await observer.hasStarted(member) } }
+      if member.index == 0 { try await wait(atMost: .seconds(3)) { await observer.hasStarted(member) } }
     }
-    try await waitBriefly { await observer.areReplicasAttached() }
+    try await wait(atMost: .seconds(3)) { await observer.areReplicasAttached() }
     for member in layout.sentinels { try await processes.start(member) }
   }
 
   /// Gives up without an error: after a run that ended during a failover, only the sentinels can settle the roles.
-  private func waitBriefly(until condition: () async -> Bool) async throws {
-    let deadline: ContinuousClock.Instant = .now + .seconds(3)
+  private func wait(atMost limit: Duration, until condition: () async -> Bool) async throws {
+    let deadline: ContinuousClock.Instant = .now + limit
     while ContinuousClock.now < deadline, await !condition() {
       try await Task.sleep(for: .milliseconds(20))
     }
@@ -170,12 +174,13 @@ struct ClusterSession: Sendable {
 
   private func rounds() async throws {
     guard roundCount > 0 else { return }
-    let round = KillRound(
-      layout: layout, processes: processes, observer: observer, workload: workload, console: console, rate: rate,
-      electionLimit: electionLimit, returnLimit: Self.returnLimit)
+    let round = FailoverRound(
+      fault: fault, layout: layout, processes: processes, observer: observer, workload: workload, console: console,
+      rate: rate, electionLimit: electionLimit, returnLimit: Self.returnLimit)
     for number in 1...roundCount {
       console.event("round \(number) of \(roundCount)")
-      let outcome: KillRound.Outcome
+      if number > 1 { try await showVerdict() }
+      let outcome: FailoverRound.Outcome
       do {
         outcome = try await round.run()
       } catch is CancellationError {
@@ -185,12 +190,20 @@ struct ClusterSession: Sendable {
       }
       let lost = outcome.lostAfter - outcome.lostBefore
       console.event(
-        "round \(number) of \(roundCount) passed: \(outcome.masters.map(\.name).joined(separator: " → ")), election "
+        "round \(number) of \(roundCount) \(lost == 0 ? "passed" : "LOST WRITES"): "
+          + "\(outcome.masters.map(\.name).joined(separator: " → ")), election "
           + "\(outcome.electionTime.seconds(2)), no writes for \(outcome.writesRefusedTime.seconds(2)), old master "
           + "in sync after \(outcome.returnTime.seconds(2)), lost \(lost == 0 ? "nothing" : "at least \(lost)"), "
           + "digest \(outcome.digest)"
       )
     }
+  }
+
+  /// Tern's nodes form their quorum a moment after the sentinels have found the replicas.
+  private func showVerdict() async throws {
+    guard runsOnlyTern else { return }
+    try await wait(atMost: .seconds(15)) { await observer.verdict()?.hasPrefix("SAFE") == true }
+    if let verdict: String = await observer.verdict() { console.event("TERN DOCTOR says \(verdict)") }
   }
 
   private func view(_ snapshot: ClusterSnapshot) async -> ClusterView {

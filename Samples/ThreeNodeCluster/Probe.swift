@@ -123,6 +123,8 @@ actor Probe {
     return reply?.isError == true ? reply?.text : nil
   }
 
+  func verdict() async -> String? { try? await pipeline([["TERN", "DOCTOR"]]).first?.elements?.first?.text }
+
   /// The digest of the whole dataset, all databases.
   func digest() async throws -> String {
     let replies = try await pipeline([["DEBUG", "DIGEST"]])

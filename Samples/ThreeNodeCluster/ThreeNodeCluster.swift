@@ -14,11 +14,12 @@ struct ThreeNodeCluster: AsyncParsableCommand {
 
       Kill, freeze or SHUTDOWN any of the six processes: it comes back four seconds after --down-after has elapsed.
 
-      With --kill-master the master is killed (-9) while the counter counts, once for each of --rounds; the program \
-      ends after the last \
-      one. Exit status 0: after each round there was one master, there were two connected replicas, and DEBUG DIGEST \
-      was the same on all \
-      three. 1: it was not, or the cluster could not be started.
+      With --kill-master or --cut-off-master, the master fails while the counter counts, once for each of --rounds. \
+      The program ends after the last round.
+
+      Exit status 0: no acknowledged increment was lost, and after each round there was one master, there were two \
+      connected replicas, and DEBUG DIGEST was the same on all three. 1: that was not so, or the cluster could not be \
+      started.
       """)
 
   @Option(help: "The folder for configuration, data and logs.")
@@ -35,8 +36,8 @@ struct ThreeNodeCluster: AsyncParsableCommand {
   var sentinelBasePort: Int?
   @Option(
     help: """
-      The web consoles of the members that run tern-server listen on this port and the next five; 0: there are none. \
-      A port that is taken is left out.
+      The web consoles of Tern's sentinels, and of servers that run tern-server, listen on this port and the next \
+      five; 0: there are none. A port that is taken is left out.
       """)
   var consoleBasePort = 8080
   @Option(
@@ -49,7 +50,7 @@ struct ThreeNodeCluster: AsyncParsableCommand {
   var server: [String] = []
   @Option(
     help: ArgumentHelp(
-      "The sentinels' program, once or three times. (default: as --server, or tern-server if that is SampleNode)",
+      "The sentinels' program, once or three times. (default: as --server, or SampleSentinel if that is SampleNode)",
       valueName: "program"))
   var sentinelServer: [String] = []
   @Flag(help: "Remove the folder's old files first.")
@@ -65,14 +66,13 @@ struct ThreeNodeCluster: AsyncParsableCommand {
   var rate = 100
   @Flag(help: "Kill the master while the counter counts, and watch the failover.")
   var killMaster = false
-  @Option(help: "How often to kill the master; implies --kill-master. (default: 1)")
+  @Flag(help: "Cut the master off from all but the counter, and watch the failover. Redis loses most writes this way.")
+  var cutOffMaster: Bool = false
+  @Option(help: "How often the master fails; implies --kill-master, unless it is cut off. (default: 1)")
   var rounds: Int?
-  @Flag(
-    help: "Exit with status 1 if an acknowledged increment was lost, which Redis's asynchronous replication allows.")
-  var requireNoLoss = false
   @Flag(help: "Continue after the last round, until Ctrl-C.")
   var stay = false
-  @Option(help: "Stop after this many seconds. Only without --kill-master.")
+  @Option(help: "Stop after this many seconds. Only without a round.")
   var duration: Double?
   @Flag(help: "Plain lines even on a terminal.")
   var plain = false
@@ -91,6 +91,7 @@ struct ThreeNodeCluster: AsyncParsableCommand {
       throw ValidationError("\(name) is given once for all three, or three times")
     }
     guard (1...100_000).contains(rate) else { throw ValidationError("--rate is from 1 to 100000 increments a second") }
+    if killMaster, cutOffMaster { throw ValidationError("choose one of --kill-master and --cut-off-master") }
     if let rounds, rounds < 1 { throw ValidationError("--rounds is at least 1") }
     if let downAfter, downAfter < 1 { throw ValidationError("--down-after is at least 1 millisecond") }
     if let failoverTimeout, failoverTimeout < 1 {
@@ -101,8 +102,8 @@ struct ThreeNodeCluster: AsyncParsableCommand {
     }
   }
 
-  /// 0: no kills.
-  var roundCount: Int { rounds ?? (killMaster ? 1 : 0) }
+  /// 0: no faults.
+  var roundCount: Int { rounds ?? (killMaster || cutOffMaster ? 1 : 0) }
 
   func run() async throws {
     do {
@@ -131,7 +132,7 @@ struct ThreeNodeCluster: AsyncParsableCommand {
       let session = ClusterSession(
         layout: layout, programs: programs, consoles: consoles, console: console, rate: rate, roundCount: roundCount,
         stay: stay || roundCount == 0,
-        duration: roundCount == 0 ? duration : nil, requireNoLoss: requireNoLoss,
+        duration: roundCount == 0 ? duration : nil, fault: cutOffMaster ? .cutOff : .kill,
         // A split vote is tried again after twice the failover timeout (as Redis does); two of those are allowed for.
         electionLimit: preparation.downAfter + preparation.failoverTimeout * 4 + .seconds(30),
         // Long enough for an election, so that a killed master returns as a replica.

@@ -69,6 +69,10 @@ import Testing
     let log = cluster.run.log
     #expect(log.contains("+switch-master"), "\(log)")
     #expect(log.contains("redis-0 says: my role is now replica"), "\(log)")
+    // A killed primary that returns does not call itself primary.
+    let afterReturn = log.components(separatedBy: "starting redis-0 again").last ?? ""
+    let untilRejoined = afterReturn.components(separatedBy: "redis-0 has rejoined").first ?? ""
+    #expect(!untilRejoined.contains("redis-0 says: my role is now primary"), "\(log)")
     // A former replica has read the replicated counter from its own memory.
     #expect(log.contains(/redis-[12] says: my role is now primary; counter in my memory: [1-9]/), "\(log)")
     try await cluster.expectCountingAndStop()

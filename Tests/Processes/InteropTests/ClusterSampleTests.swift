@@ -53,9 +53,12 @@ struct ClusterPairing: Sendable, CustomTestStringConvertible {
     let port = try FreePorts.consecutive(6)
     let first = try SampleRun(
       try pairing.arguments() + ["--kill-master", "--failover-timeout", "5000"], in: directory, port: port)
-    #expect(try await first.exit(within: .seconds(200)) == .exited(0), "\(first.log)")
+    let status = try await first.exit(within: .seconds(200))
+    // By Redis's rules, the latest increment may not have left the master.
+    let hasLost = (pairing.servers + pairing.sentinels).contains(.redis) && first.log.contains("LOST WRITES")
+    #expect(status == .exited(hasLost ? 1 : 0), "\(first.log)")
     #expect(first.log.contains("6 written, 0 kept"))
-    #expect(first.log.contains("round 1 of 1 passed: redis-0 → "), "\(first.log)")
+    #expect(first.log.contains("round 1 of 1 \(hasLost ? "LOST WRITES" : "passed"): redis-0 → "), "\(first.log)")
     #expect(first.log.contains("+switch-master"))
     try await expectNobodyListens(on: port, within: .seconds(5))
 
@@ -64,6 +67,17 @@ struct ClusterPairing: Sendable, CustomTestStringConvertible {
     #expect(second.log.contains("0 written, 6 kept"))
     #expect(second.log.contains("acknowledged and lost      none"), "\(second.log)")
     #expect(!second.log.contains("counter at the start       0\n"), "the data of the first run is gone:\n\(second.log)")
+  }
+
+  @Test(arguments: [false, true])
+  func `a master that is cut off with its client loses writes only if it runs Redis`(isRedis: Bool) async throws {
+    let directory = try TemporaryDirectory()
+    let servers = isRedis ? ["--server", try ServerProgram.redis.path()] : []
+    let run = try SampleRun(
+      servers + ["--cut-off-master", "--failover-timeout", "5000"], in: directory, port: try FreePorts.consecutive(6))
+    #expect(try await run.exit(within: .seconds(200)) == .exited(isRedis ? 1 : 0), "\(run.log)")
+    #expect(run.log.contains("round 1 of 1 \(isRedis ? "LOST WRITES" : "passed"): redis-0 → "), "\(run.log)")
+    #expect(run.log.contains("sentinel-0 says: the primary is now") == !isRedis, "\(run.log)")
   }
 
   @Test func `SIGINT ends the sample and its six processes`() async throws {
