@@ -4,7 +4,8 @@
   quorum-cost.py [--tern PATH] [--rounds 3] [--seconds 4] [--connections 1,50,500] [--value 64] [--appendfsync no|everysec|always]
 
   quorum      tern-server with tern-join: SET, answered when two of three members hold it
-  async       tern-server with two replicas: SET
+  layout      tern-server with two replicas and three sentinels: SET, answered when two of the three hold it
+  async       the same with tern-durability async: SET
   async+WAIT  the same: SET and WAIT 1 0 in one write, over when both are answered
   redis       redis-server with two replicas: SET
   redis+WAIT  the same: SET and WAIT 1 0 in one write
@@ -16,7 +17,7 @@ sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../
 import lab
 from servers import RELEASE_SERVER, compiled
 
-WAYS = {"quorum": [("quorum", 0)], "async": [("async", 0), ("async+WAIT", 1)], "redis": [("redis", 0), ("redis+WAIT", 1)]}
+WAYS = {"quorum": [("quorum", 0)], "layout": [("layout", 0)], "async": [("async", 0), ("async+WAIT", 1)], "redis": [("redis", 0), ("redis+WAIT", 1)]}
 
 
 def measure(load, port, connections, seconds, waits, value):
@@ -54,7 +55,7 @@ def main():
         load = compiled("load.c", folder)
         for number in range(options.rounds):
             modes = list(WAYS)
-            for mode in modes[number % 3:] + modes[:number % 3]:
+            for mode in modes[number % len(modes):] + modes[:number % len(modes)]:
                 program = shutil.which("redis-server") if mode == "redis" else options.tern
                 with lab.Cluster(program, mode, down_after=5000, failover_timeout=10000, base=options.base, lines=lines) as cluster:
                     primary = cluster.leader()
@@ -77,11 +78,11 @@ def main():
             if (way, connections) in medians:
                 print("%11d %-11s %10.0f %9.3f %9.3f" % ((connections, way) + tuple(medians[way, connections])))
     print()
-    for connections in counts:
+    for connections, safe in [(connections, safe) for connections in counts for safe in ("quorum", "layout")]:
         for other in ("async", "async+WAIT", "redis", "redis+WAIT"):
-            if ("quorum", connections) in medians and (other, connections) in medians:
-                own, their = medians["quorum", connections], medians[other, connections]
-                print("%4d connections: quorum / %-11s throughput %.2f, p50 %.2f, p99 %.2f" % (connections, other, own[0] / their[0], own[1] / their[1], own[2] / their[2]))
+            if (safe, connections) in medians and (other, connections) in medians:
+                own, their = medians[safe, connections], medians[other, connections]
+                print("%4d connections: %s / %-11s throughput %.2f, p50 %.2f, p99 %.2f" % (connections, safe, other, own[0] / their[0], own[1] / their[1], own[2] / their[2]))
 
 
 if __name__ == "__main__":

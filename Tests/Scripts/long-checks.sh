@@ -135,7 +135,7 @@ check_balancer() {
 }
 check_rounds() {
   need_packages redis-server redis-sentinel iproute2 && need_python_client .build/python &&
-    "$python" Tests/Processes/Faults/rounds.py --tern "$server" --seed "$1" --modes quorum,swift --rounds 5
+    "$python" Tests/Processes/Faults/rounds.py --tern "$server" --seed "$1" --modes quorum,swift,embedded --rounds 5
 }
 check_program() { Tests/Processes/Faults/program.py --worker .build/release/tern-worker --seed "$1"; }
 check_crash() { Tests/Scripts/crash.sh 34 "$1"; }

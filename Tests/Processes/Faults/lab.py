@@ -11,7 +11,8 @@ from resp import ask, fields, pairs
 from servers import free_port, kill, spawn, wait_until
 
 GROUP = "mymaster"
-QUORUM_MODES = ("quorum", "swift", "sentinels")
+PLAIN_MODES = ("layout", "embedded")
+QUORUM_MODES = ("quorum", "swift", "sentinels", *PLAIN_MODES)
 MODES = (*QUORUM_MODES, "async", "redis")
 Address = tuple[str, int]
 
@@ -110,7 +111,9 @@ class Cluster:
       quorum      tern-join and tern-forward: the members elect their leader, and clients may use any of them
       swift       the same, but the nodes run in `member`, a Swift program whose own tasks write and read (Tests/Processes/Member)
       sentinels   a quorum with a fixed list of members; sentinels in processes of their own hold the elections
-      async       a primary and its replicas, with such sentinels
+      layout      a primary and its replicas, with such sentinels, from Redis's directives alone
+      embedded    the same, but the nodes run in `member`
+      async       like layout, with tern-durability async
       redis       the same, where `program` is redis-server or Valkey
 
     The sentinels run on the hosts `sentinels`, or beside the nodes. `down_after` is also the members' election timeout, in milliseconds.
@@ -188,10 +191,12 @@ class Cluster:
                 text += ["requirepass " + self.password, "masterauth " + self.password]
             if not self.sentinels:
                 text += ["tern-join " + members, "tern-size %d" % len(self.nodes), "tern-forward yes", "tern-election-timeout %d" % self.down_after]
-            elif self.is_quorum:
+            elif self.mode == "sentinels":
                 text += ["tern-durability quorum", "tern-members " + members, "tern-elections sentinels"]
             elif self.node(host) != first:
                 text.append("replicaof %s %d" % first)
+            if self.mode == "async":
+                text.append("tern-durability async")
             self.write("node", host, [*text, *lines])
         for host in self.sentinels:
             self.write("sentinel", host, [
@@ -295,6 +300,8 @@ class Cluster:
             return "primary %s: %s" % (primary, leader)
         if self.is_quorum and leader.get("tern_state") != "leader":
             return "primary %s: %s" % (primary, leader)
+        if self.mode in PLAIN_MODES and leader.get("tern_members", "").count(",") != others:
+            return "primary %s: %s" % (primary, leader)
         for host in self.nodes:
             if host == primary:
                 continue
@@ -346,7 +353,7 @@ class Cluster:
 
 def fault_lines(mode: str) -> list[str]:
     """Directives that let nodes give up on a silent peer within one round of faults."""
-    return ["repl-timeout 5", "repl-ping-replica-period 1"] + (["tern-quorum-timeout 2000"] if mode in QUORUM_MODES else [])
+    return ["repl-timeout 5", "repl-ping-replica-period 1"] + (["tern-quorum-timeout 2000"] if mode in QUORUM_MODES and mode not in PLAIN_MODES else [])
 
 
 def need_redis_py():

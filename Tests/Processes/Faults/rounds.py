@@ -1,13 +1,13 @@
 #!/usr/bin/env python3
 """Rounds of faults for three data nodes, and three sentinels in the modes that have them, each on its own host. Clients record every reply.
 
-  rounds.py [--modes quorum,swift,sentinels,async,redis] [--rounds 50] [--seed 1] [--faults NAME,…] [--tern PATH] [--member PATH]
+  rounds.py [--modes quorum,swift,layout,embedded,sentinels,async,redis] [--rounds 50] [--seed 1] [--faults NAME,…] [--tern PATH] [--member PATH]
             [--down-after 1500] [--minutes N] [--load RATE] [--loops N] [--line DIRECTIVE]… [--locks] [--keep]
 
 Needs redis-py, and root for network namespaces; without them nothing is cut, and only processes are killed and stopped.
 
 In the modes quorum and swift the members use tern-join and tern-forward. The mode sentinels is a quorum with a fixed list and separate
-sentinels; async and redis have such sentinels and no quorum. Each mode gets the same faults, in an order that the seed decides, each kind
+sentinels; layout has such sentinels and only Redis's directives, and embedded is the same in Swift programs; async and redis have such sentinels and no quorum. Each mode gets the same faults, in an order that the seed decides, each kind
 as often as the others:
 
   kill        kill -9 of the primary, which is started again after a time
@@ -271,7 +271,12 @@ class Load:
             value = "%d:%s" % (self.counter, name)
         begin, end, outcome, result = time.monotonic(), None, UNKNOWN, None
         try:
-            if verb == "GET" and int(value.split(":")[0]) % 3 == 0:
+            if verb == "GET" and self.cluster.mode in lab.PLAIN_MODES:
+                # As in Redis, a replica answers with its own data, so only the reads of a primary count.
+                before, result, after = client.pipeline(transaction=False).role().get(now.register_key).role().execute()
+                if before[0] != "master" or after[0] != "master":
+                    return False
+            elif verb == "GET" and int(value.split(":")[0]) % 3 == 0:
                 result = client.eval("return redis.call('GET', KEYS[1])", 1, now.register_key)
             elif verb == "GET":
                 result = client.get(now.register_key)
@@ -449,7 +454,7 @@ class Mode:
     def run(self):
         options = self.options
         program = shutil.which("redis-server") if self.mode == "redis" else options.tern
-        member = options.member if self.mode == "swift" else None
+        member = options.member if self.mode in ("swift", "embedded") else None
         # Redis's threads spin, which would harm it on a machine without spare cores.
         loops = [] if self.mode == "redis" else ["io-threads %d" % options.loops]
         self.random = random.Random(options.seed)
@@ -587,8 +592,8 @@ class Mode:
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--tern", type=os.path.abspath, default=TEST_SERVER)
-    parser.add_argument("--member", default=os.path.join(ROOT, ".build/release/tern-member"), help="for the mode swift")
-    parser.add_argument("--modes", default="quorum,swift,sentinels,async,redis")
+    parser.add_argument("--member", default=os.path.join(ROOT, ".build/release/tern-member"), help="for the modes swift and embedded")
+    parser.add_argument("--modes", default="quorum,swift,layout,embedded,sentinels,async,redis")
     parser.add_argument("--rounds", type=int, default=50)
     parser.add_argument("--minutes", type=float, default=0, help="of each mode, instead of a number of rounds")
     parser.add_argument("--load", type=int, default=0, help="requests a second of a client that measures latencies")
