@@ -8,6 +8,7 @@ checks='
 quorum        short    tests     2        100     1       any
 membership    short    tests     2        40      1       any
 operations    short    tests     1        60      1       any
+sentinels     short    tests     1        60      1       any
 replication   short    tests     1        30      1       any
 mirror        short    tests     1        200     1       any
 backup        short    tests     1        20      1       any
@@ -54,7 +55,7 @@ periodic='address thread'
 period_commits=100
 
 # Together, the seeds of these must reach every `CoveredCase`. They append their counts to the file `$reached`.
-covering='quorum membership operations replication'
+covering='quorum membership operations sentinels replication'
 
 # `build NAME` takes about `minutes`, unless its product is newer than the sources.
 #
@@ -102,6 +103,7 @@ simulate() { Tests/Scripts/simulate.sh $(($2 - $1 + 1)) 0 "$1" 2 "${@:3}" --reac
 check_quorum() { simulate "$@"; }
 check_membership() { simulate "$@" --membership; }
 check_operations() { simulate "$@" --operations; }
+check_sentinels() { simulate "$@" --sentinels; }
 check_replication() { simulate "$@" --replication; }
 check_mirror() { simulate "$@" --mirror; }
 check_backup() { in_halves .build/release/tern-backup-trials "$@"; }

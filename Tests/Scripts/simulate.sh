@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs clusters with random faults in virtual time, one for each seed, until one breaks a promise or the time is over.
 #
-#   Tests/Scripts/simulate.sh [seeds] [minutes] [first seed] [processes] [--membership | --operations | --replication | --mirror] [OPTION…]
+#   Tests/Scripts/simulate.sh [seeds] [minutes] [first seed] [processes] [--membership | --operations | --sentinels | --replication | --mirror] [OPTION…]
 #
 # A failing seed prints its transcript and the command to repeat it.
 set -eu
