@@ -124,7 +124,10 @@ import Testing
       (try await primary.ask("LRANGE", "written", "0", "-1").elements ?? []).compactMap { $0.text.flatMap(Int.init) })
     #expect(written.count > 10)
     #expect(written.filter { !kept.contains($0) } == [])
-    #expect(!cluster.sentinels.contains { $0.log.contains("+sdown master mymaster 127.0.0.1 \(old)") })
+    // After the promotion, a sentinel may notice the old primary's exit before it hears of the successor.
+    let promoter = try #require(cluster.sentinels.first { $0.log.contains("+promoted-slave") })
+    let untilPromotion = promoter.log.components(separatedBy: "+promoted-slave")[0]
+    #expect(!untilPromotion.contains("+sdown master mymaster 127.0.0.1 \(old)"))
     if way != "SIGTERM" { try await cluster.settle() }
     try await ServerProcess.kill(cluster.sentinels + cluster.nodes)
   }
