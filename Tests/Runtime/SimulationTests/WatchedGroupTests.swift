@@ -238,6 +238,13 @@ import Testing
     #expect(try settle(world) === world.nodes[0])
   }
 
+  /// In these seeds, a primary left each new quorum at once; a sentinel took a former primary's departure for the end
+  /// of the quorum; and a member was left following the former primary.
+  @Test(arguments: [700_649, 701_252, 700_539] as [UInt64])
+  func `a group becomes whole again after stale news`(seed: UInt64) {
+    #expect(Trial(watchedSeed: seed).run().violations.map(\.description) == [])
+  }
+
   @Test func `mixed faults break no promise`() {
     var writes = 0
     for seed: UInt64 in 1...4 {

@@ -45,11 +45,12 @@ extension Guardian {
   /// The primary has no quorum. If it has left it on purpose, or was promoted by Redis's rules, those apply from now
   /// on. Otherwise it has lost its directory, and must be replaced.
   private mutating func noteEndOfQuorum(_ report: InfoReport, _ context: inout SentinelContext) {
-    guard group.isGuarded else { return }
+    // A former primary may have left as a replica, while its group goes on under a primary that is news here.
+    guard group.isGuarded, report.role == .primary else { return }
     let leftEpoch: UInt64 = report.offer?.leftEpoch ?? 0
     // A fence may have raised this sentinel's epochs without reaching the primary.
     let hasLeft: Bool = leftEpoch > 0 && leftEpoch >= min(group.watch.epoch, group.configEpoch)
-    let wasPromoted: Bool = group.configEpoch > group.watch.epoch && report.role == .primary && report.hasKeys != false
+    let wasPromoted: Bool = group.configEpoch > group.watch.epoch && report.hasKeys != false
     guard hasLeft || wasPromoted || report.offer == nil && report.hasKeys == true else { return }
     group.watch = WatchState(endedEpoch: max(group.watch.epoch, leftEpoch))
     context.saveState()

@@ -43,6 +43,7 @@ extension NodeCore {
     member.plants = watch.plants
     quorum = member
     watch.leftEpoch = nil
+    watch.ticksWithOnlyPlainReplicas = 0
     watch.isFormerPrimary = true
   }
 
