@@ -32,6 +32,9 @@ struct ConfigurationTests {
     #expect(try parse("monitor a redis-0 6379 2").resolveHostnames)
     #expect(try !parse("monitor a 10.0.0.1 6379 2").resolveHostnames)
     #expect(throws: SentinelConfigurationError.self) { try parse("monitor a redis-0 6379 2", "resolve-hostnames no") }
+    #expect(try parse("monitor a redis-0 6379 2").announceHostnames)
+    #expect(try !parse("monitor a redis-0 6379 2", "announce-hostnames no").announceHostnames)
+    #expect(try !parse("monitor a 10.0.0.1 6379 2", "resolve-hostnames yes").announceHostnames)
     let id = String(repeating: "a", count: 40)
     #expect(try !parse("myid \(id)", "monitor a redis-0 6379 2").resolveHostnames)
   }

@@ -95,7 +95,12 @@ package struct SentinelConfiguration: Hashable, Sendable {
     let isWritten =
       isSaved
       || lines.contains { $0.arguments.first.map { String(decoding: $0, as: UTF8.self).lowercased() } == "myid" }
-    if !isWritten { resolveHostnames = Self.namesHosts(lines) }
+    if !isWritten, Self.namesHosts(lines) {
+      // These are only defaults. Redis 6.0 resolved names without a directive, and files from that time still exist. An
+      // address that was saved or announced in place of the name would be wrong once a container is replaced.
+      resolveHostnames = true
+      announceHostnames = true
+    }
     var resolves = resolveHostnames
     // Directives depend on one another: global ones first (whether names resolve), then the primaries, then those that
     // name a primary.
@@ -113,11 +118,9 @@ package struct SentinelConfiguration: Hashable, Sendable {
     resolveHostnames = resolves
   }
 
-  /// Whether a primary has a host name while the file does not enable names. Redis 6.0 resolved them, and files from
-  /// that time still exist.
+  /// Whether a primary has a host name instead of an IP address.
   private static func namesHosts(_ lines: [SentinelConfigurationLine]) -> Bool {
     let lines = lines.map { $0.arguments.map { String(decoding: $0, as: UTF8.self) } }
-    guard !lines.contains(where: { $0.first?.lowercased() == "resolve-hostnames" }) else { return false }
     return lines.contains { $0.first?.lowercased() == "monitor" && $0.count == 5 && IPLiteral.canonical($0[2]) == nil }
   }
 
