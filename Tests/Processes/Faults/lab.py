@@ -300,7 +300,7 @@ class Cluster:
             return "primary %s: %s" % (primary, leader)
         if self.is_quorum and leader.get("tern_state") != "leader":
             return "primary %s: %s" % (primary, leader)
-        if self.mode in PLAIN_MODES and leader.get("tern_members", "").count(",") != others:
+        if self.mode in PLAIN_MODES and self.is_quorum and leader.get("tern_members", "").count(",") != others:
             return "primary %s: %s" % (primary, leader)
         for host in self.nodes:
             if host == primary:

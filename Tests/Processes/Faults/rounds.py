@@ -2,7 +2,7 @@
 """Rounds of faults for three data nodes, and three sentinels in the modes that have them, each on its own host. Clients record every reply.
 
   rounds.py [--modes quorum,swift,layout,embedded,sentinels,async,redis] [--rounds 50] [--seed 1] [--faults NAME,…] [--tern PATH] [--member PATH]
-            [--down-after 1500] [--minutes N] [--load RATE] [--loops N] [--line DIRECTIVE]… [--locks] [--keep]
+            [--down-after 1500] [--minutes N] [--load RATE] [--loops N] [--line DIRECTIVE]… [--locks] [--keep] [--redis PATH] [--from PATH]
 
 Needs redis-py, and root for network namespaces; without them nothing is cut, and only processes are killed and stopped.
 
@@ -22,6 +22,12 @@ and, if named with --faults,
   planned     TERN HANDOVER, or SENTINEL FAILOVER with COORDINATED or without; or SIGTERM of the primary, which is started again
   mixed       for some seconds, at random: any process is killed or stopped, any hosts are cut off from any others, one way or both
   wipe        kill -9 of the primary, whose disk is lost: it is started again, empty
+  lag         the replicas receive nothing from the primary for a moment, then kill -9 of the primary, which is started again
+  power       the primary's disk loses all that was not synced, and the primary is killed and started again. Needs a loop device.
+  manual      a plain SENTINEL FAILOVER
+
+With --from, the mode layout begins with that program, such as redis-server or an earlier release. Its first round, `move`, replaces the
+processes one by one.
 
 Clients: each of three hosts has a writer and a reader. They begin each round spread over all members, and move to the next member after an
 error. If there are sentinels, they find the primary through redis-py's Sentinel client instead. Two more clients are connected to the
@@ -33,6 +39,7 @@ The results of each mode:
   lost        acknowledged members that are missing from the set after the cluster has recovered, at the end of their round or of the last one
   stale       reads of an old value that began after a later write was acknowledged
   not linear  rounds in which no order of the operations explains all values of the register (they are unique, so this can be decided exactly)
+  two holders locks that were granted twice. Writers also try SET NX on a key that changes twenty times a second.
   without     the longest time in a round without an accepted write, among clients that are never cut off together with the primary
   load        with --load: the latencies of a further client, which sends many kinds of commands at a steady rate (mixed.py)
   lock        with --locks: the longest time that a data node has held its lock (Benchmarks/Scripts/locks.py). The checks between the rounds are left
@@ -43,10 +50,11 @@ from typing import Any, Optional
 import lab  # Also puts Benchmarks on the import path.
 import locks
 from mixed import MixedLoad
+from power import Disk
 from servers import TEST_SERVER, ROOT
 
 FAULTS = ["kill", "sleep", "cut", "peers", "deaf", "mute", "minority", "all"]
-MORE_FAULTS = ["planned", "mixed", "wipe"]
+MORE_FAULTS = ["planned", "mixed", "wipe", "lag", "power", "manual", "move"]
 NODES, SENTINELS, CLIENTS = ["n1", "n2", "n3"], ["s1", "s2", "s3"], ["c1", "c2", "c3"]
 OK, UNKNOWN, REFUSED = "ok", "unknown", "refused"
 
@@ -58,6 +66,7 @@ class Round:
         self.members = []  # (member, begin, end, outcome, client)
         self.register = []  # (verb, value, begin, end, outcome, client)
         self.errors = {}
+        self.grants = []  # the key of each lock that was granted
 
     def acknowledged(self):
         return [entry[0] for entry in self.members if entry[3] == OK]
@@ -253,7 +262,7 @@ class Load:
                 client = client or self.connect(turn)
                 n += 1
                 # The readers read only; the others set the register, add a member, and read if they do both.
-                verb = {"reader": ("GET",), "writer": ("SET", "SADD"), "both": ("GET", "SET", "SADD")}[role]
+                verb = {"reader": ("GET",), "writer": ("SET", "SADD", "LOCK"), "both": ("GET", "SET", "SADD", "LOCK")}[role]
                 done = self.operate(client, verb[n % len(verb)], now, name)
             if not done:
                 if home is None:
@@ -280,6 +289,11 @@ class Load:
                 result = client.eval("return redis.call('GET', KEYS[1])", 1, now.register_key)
             elif verb == "GET":
                 result = client.get(now.register_key)
+            elif verb == "LOCK":
+                key = "lock:%d" % (begin * 20)
+                if client.set(key, value, nx=True, ex=600):
+                    now.grants.append(key)
+                return True
             elif verb == "SET":
                 result = client.set(now.register_key, value)
             else:
@@ -299,7 +313,7 @@ class Load:
             now.errors[repr(error)[:60]] = now.errors.get(repr(error)[:60], 0) + 1
         if verb == "SADD":
             now.members.append((value, begin, end, outcome, name))
-        else:
+        elif verb != "LOCK":
             now.register.append((verb, result if verb == "GET" else value, begin, end, outcome, name))
         return outcome == OK
 
@@ -325,6 +339,29 @@ def inject(fault, cluster, network, primary, random):
         time.sleep(random.choice([0.05, down + random.uniform(0.5, 3)]))
         cluster.start_one("node", primary)
         time.sleep(down)
+    elif fault == "lag":
+        network.cut([primary], [host for host in NODES if host != primary], both=False)
+        time.sleep(random.uniform(0.1, 1.0))
+        cluster.signal("node", primary, signal.SIGKILL)
+        # With an earlier heal, the primary's system would still deliver what the process had sent.
+        time.sleep(down + random.uniform(1.5, 3))
+        network.heal()
+        cluster.start_one("node", primary)
+        time.sleep(down)
+    elif fault == "power":
+        network.cut([primary], others + CLIENTS)
+        cluster.disks[primary].lose_power()
+        cluster.signal("node", primary, signal.SIGKILL)
+        cluster.disks[primary].restore_power()
+        time.sleep(random.choice([0.05, down + random.uniform(0.5, 3)]))
+        network.heal()
+        cluster.start_one("node", primary)
+        time.sleep(down)
+    elif fault == "manual":
+        cluster.note("SENTINEL FAILOVER: %s" % cluster.hand_over(random.randrange(len(NODES))))
+        time.sleep(down)
+    elif fault == "move":
+        move(cluster, primary)
     elif fault == "planned":
         way = random.choice(["COORDINATED", "", "SIGTERM"])
         if way == "SIGTERM":
@@ -370,6 +407,26 @@ def inject(fault, cluster, network, primary, random):
         cluster.note("heal")
         network.heal()
         time.sleep(1.0)
+
+
+def move(cluster, primary):
+    """Replaces each process by one of `cluster.next_program`: the sentinels, the replicas, and after a handover the primary."""
+    def replace(kind, host):
+        cluster.signal(kind, host, signal.SIGTERM)
+        cluster.start_one(kind, host)
+        cluster.leader()
+
+    cluster.program = cluster.next_program
+    for host in cluster.sentinels:
+        replace("sentinel", host)
+    for host in NODES:
+        if host != primary:
+            replace("node", host)
+    cluster.note("handover: %s" % cluster.hand_over(0, "COORDINATED"))
+    lab.wait_until(lambda: cluster.primary() not in (None, primary), 60, error=SystemExit("there is no handover"))
+    cluster.leader()
+    replace("node", primary)
+    cluster.is_quorum = True
 
 
 def mix(cluster, network, random, seconds):
@@ -453,7 +510,8 @@ class Mode:
 
     def run(self):
         options = self.options
-        program = shutil.which("redis-server") if self.mode == "redis" else options.tern
+        moves = self.mode == "layout" and options.old is not None
+        program = options.redis if self.mode == "redis" else options.old if moves else options.tern
         member = options.member if self.mode in ("swift", "embedded") else None
         # Redis's threads spin, which would harm it on a machine without spare cores.
         loops = [] if self.mode == "redis" else ["io-threads %d" % options.loops]
@@ -462,17 +520,21 @@ class Mode:
         self.cluster = lab.Cluster(program, self.mode, network=self.network, nodes=NODES, sentinels=SENTINELS, down_after=options.down_after,
                                    failover_timeout=options.failover_timeout, base=options.base, lines=lines, member=member)
         cluster, keep = self.cluster, options.keep
+        cluster.next_program, cluster.disks = options.tern, {}
+        cluster.is_quorum = cluster.is_quorum and not moves
         load = Load(self.network, cluster)
         cluster.on_member = load.member_started
         if options.locks and self.mode != "redis":
             cluster.prefix = self.metered
         try:
+            if "power" in options.faults:
+                self.mount_disks()
             cluster.start()
             primary = cluster.settle()
             if primary is None:
                 self.problems.append("does not start: %s" % cluster.why)
                 return
-            rounds, deck = [], []
+            rounds, deck = [], ["move"] if moves else []
             load.direct = cluster.node(primary)
             load.round = load.rounds[0] = Round(0)
             load.start()
@@ -496,9 +558,22 @@ class Mode:
             self.latencies = self.mixed and self.mixed.stop()
             self.network.heal()
             self.holds = [holds for holds in (meter.end() for meter in self.meters) if holds]
+            lab.kill(*cluster.processes.values())
+            for disk in cluster.disks.values():
+                disk.unmount()
             cluster.stop(keep or bool(self.problems))
             for meter in self.meters:
                 meter.close()
+
+    def mount_disks(self):
+        """Gives each data node a file system of its own, which can lose its power."""
+        for host in NODES:
+            folder = os.path.join(self.cluster.directory, "node-" + host)
+            disk = Disk(folder)
+            disk.mount()
+            self.cluster.disks[host] = disk
+            with open(os.path.join(folder, "conf"), "a") as file:
+                print('dir "%s"' % disk.path, file=file)
 
     def measure(self, is_on):
         for meter in self.meters:
@@ -533,17 +608,18 @@ class Mode:
         lost = [member for member in acknowledged if member not in held]
         stale, odd = stale_reads(now.register), not_linear(now.register)
         gap = longest_gap(now, begin, end)
+        twice = len(now.grants) - len(set(now.grants))
         digests = cluster.digests()
         writes = len(acknowledged) + sum(entry[0] == "SET" and entry[4] == OK for entry in now.register)
         reads = sum(entry[0] == "GET" and entry[4] == OK for entry in now.register)
-        print("%s round %d %-8s %d writes and %d reads answered, %d of %d members lost, %d stale reads, %s, %.0f ms without a write%s" % (
-            self.mode, number, fault, writes, reads, len(lost), len(acknowledged), len(stale), "not linear" if odd else "linear", gap * 1000,
+        print("%s round %d %-8s %d writes and %d reads answered, %d of %d members lost, %d stale reads, %d locks with two holders, %s, %.0f ms without a write%s" % (
+            self.mode, number, fault, writes, reads, len(lost), len(acknowledged), len(stale), twice, "not linear" if odd else "linear", gap * 1000,
             "" if len(digests) == 1 else ", DIFFERENT DATA"), flush=True)
         if len(digests) != 1:
             self.problems.append("round %d (%s): different data on the nodes" % (number, fault))
         self.results.append((fault, len(acknowledged), len(lost), len(stale), 1 if odd else 0, gap, writes, reads))
-        if self.cluster.is_quorum and (lost or stale or odd):
-            self.problems.append("round %d (%s): lost %s, stale %s, %s" % (number, fault, lost[:3], stale[:3], odd))
+        if self.cluster.is_quorum and (lost or stale or odd or twice):
+            self.problems.append("round %d (%s): lost %s, stale %s, %s, %d second holders" % (number, fault, lost[:3], stale[:3], odd, twice))
         applied = [entry[0] for entry in now.members if entry[3] == REFUSED and entry[0] in held]
         if applied:
             self.problems.append("round %d (%s): refused, but applied: %s" % (number, fault, applied[:3]))
@@ -593,6 +669,8 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--tern", type=os.path.abspath, default=TEST_SERVER)
     parser.add_argument("--member", default=os.path.join(ROOT, ".build/release/tern-member"), help="for the modes swift and embedded")
+    parser.add_argument("--redis", default=shutil.which("redis-server"), help="for the mode redis")
+    parser.add_argument("--from", dest="old", help="the program from which the mode layout moves")
     parser.add_argument("--modes", default="quorum,swift,layout,embedded,sentinels,async,redis")
     parser.add_argument("--rounds", type=int, default=50)
     parser.add_argument("--minutes", type=float, default=0, help="of each mode, instead of a number of rounds")
@@ -613,6 +691,8 @@ def main():
     modes = options.modes.split(",")
     if not set(modes) <= set(lab.MODES) or not set(options.faults) <= set(FAULTS + MORE_FAULTS) or options.rounds < 1:
         parser.error("modes are %s, faults %s" % (",".join(lab.MODES), ",".join(FAULTS + MORE_FAULTS)))
+    if "move" in options.faults or {"power", "wipe"} <= set(options.faults):
+        parser.error("move comes with --from, and power cannot be combined with wipe")
     lab.need_redis_py()
     try_checkers()
     lab.end_on_signals()
