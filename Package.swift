@@ -305,9 +305,9 @@ package.targets += [
   .testTarget(
     name: "TernTests",
     dependencies: [
-      "Tern", "TernDataTypes", "TernDrivers", "TernEngine", "TernNode", "TernTesting", "TestSupport", "VirtualClock",
-      .configuration, .inMemoryTracing, .instrumentation, .logging, .metrics, .metricsTestKit, .serviceLifecycle,
-      .tracing, .unixSignals,
+      "Tern", "TernDataTypes", "TernDrivers", "TernEngine", "TernNode", "TernServices", "TernTesting", "TestSupport",
+      "VirtualClock", .configuration, .inMemoryTracing, .instrumentation, .logging, .metrics, .metricsTestKit,
+      .serviceLifecycle, .tracing, .unixSignals,
     ],
     path: "Tests/Products/TernTests"),
   .testTarget(

@@ -1,6 +1,7 @@
 import Foundation
 import Tern
 import TernEngine
+import TernServices
 import TestSupport
 import Testing
 
@@ -82,6 +83,48 @@ import Testing
     try await deployment.awaitVerdict("SAFE", of: [0, 1, 2])
     #expect(deployment.sentinels[0].primary == deployment.endpoint(1))
     #expect(try await deployment.nodes[0].keyspace.get("count", as: Int.self) == 51)
+  }
+
+  private struct Order: Record { var id: Int }
+  private struct Mail: Job { var number: Int }
+
+  @Test func `ids, receipts, locks and jobs hold through a failover, on either node`() async throws {
+    let deployment = try Deployment()
+    defer { deployment.stop() }
+    let stores = deployment.nodes.map(\.keyspace)
+    let services = stores.map { Services($0) }
+    let counters = stores.map { store in store.procedure("count") { (db, key: String) in try db.increment(key) } }
+    try await deployment.awaitVerdict("SAFE", of: [0, 1, 2])
+    var ids: [Int] = []
+    func work(round: Int) async throws {
+      for machine in 0..<2 {
+        ids.append(try await stores[machine].records(Order.self).insert { Order(id: $0) }.id)
+        #expect(try await counters[machine]("paid", once: "the only order") == 1)
+        try await services[machine].jobs(Mail.self).enqueue(Mail(number: 2 * round + machine))
+      }
+    }
+
+    try await work(round: 0)
+    try await services[0].withLock("report", waiting: .seconds(10)) { fence in
+      let client = try TestClient(port: deployment.ports[4])
+      try client.expectOK("AUTH", Deployment.password)
+      try client.expectOK("SENTINEL", "FAILOVER", "mymaster")
+      try await waitUntil("the failover") { deployment.sentinels[2].primary == deployment.endpoint(1) }
+      await #expect(throws: (any Error).self) {
+        try await services[1].withLock("report", waiting: .milliseconds(100)) { _ in }
+      }
+      try await stores[0].transaction { db in try db.require(fence) }
+    }
+    try await work(round: 1)
+    #expect(Set(ids).count == 4)
+
+    let worker = services[0].jobs(Mail.self).worker(concurrency: 2) { mail, _ in
+      _ = try await stores[0].sadd("sent", members: [mail.number])
+    }
+    let working = Task { try await worker.run() }
+    try await waitUntil("four mails") { try await stores[1].scard("sent") == 4 }
+    working.cancel()
+    _ = await working.result
   }
 
   @Test func `a sentinel from a file keeps its state there, and says that it lacks a password`() async throws {

@@ -46,6 +46,8 @@ package struct WatchedGroup {
   /// A write may be on only two members, so at most one may forget. A lost disk also takes a member's id, for which an
   /// election may wait for ever, so that happens only to a group at rest.
   func survives(crashOf hosts: [Int], wiped: Set<Int>) -> Bool {
+    // Without its directory, the first node is a new primary until somebody reaches it: see KnownLimitations.md.
+    if wiped.contains(0), world.settledPrimary?.host == 0 { return false }
     let forgetting: [SimulatedNode] = world.nodes.filter { node in
       guard node.configuration.mayFollowAsMember else { return false }
       return hosts.contains(node.host) ? wiped.contains(node.host) || !node.remembersWhenDown : !node.remembers
@@ -82,12 +84,21 @@ extension World {
     guard let core: NodeCore = settledPrimary?.core, let machine: QuorumMachine = core.quorum?.machine else {
       return false
     }
-    let eligible: [SimulatedNode] = nodes.filter { $0.core?.configuration.mayFollowAsMember == true }
+    let eligible: [SimulatedNode] = nodes.filter { $0.core?.configuration.mayFollowAsMember == true && !isHidden($0) }
     let names: [MemberName] = eligible.compactMap { $0.core?.quorum?.configuration.own }.sorted()
     guard machine.mayChangeMembers, names.count == eligible.count, machine.membership.sets == [names] else {
       return false
     }
     return eligible.allSatisfy(\.remembers)
       && sentinels.allSatisfy { !$0.isUp || $0.core?.groups.first?.record?.latest.epoch == machine.epoch }
+  }
+
+  /// Whether the node follows another replica, and no sentinel knows it. As in Redis, it then stays there.
+  private func isHidden(_ node: SimulatedNode) -> Bool {
+    guard let source: String = node.core?.primaryEndpoint?.host, let primary: SimulatedNode = settledPrimary else {
+      return false
+    }
+    let known: [MonitoredInstance] = sentinels.flatMap { $0.core?.groups.first?.replicas ?? [] }
+    return source != World.address(primary.host) && !known.contains { $0.address.host == World.address(node.host) }
   }
 }
