@@ -30,20 +30,24 @@ import Testing
     try #require(Terminal(world, to: world.nodes[host])("SET key 1") == "OK")
   }
 
-  /// Whether this node becomes the primary.
+  /// Whether this node is elected.
   private func promotes(_ host: Int, in world: World) -> Bool {
-    world.run(for: 15_000)
-    return world.nodes[host].core?.isReplica == false
+    world.run(for: 30_000)
+    return world.nodes[host].core?.leadingEpoch ?? 0 > 1
   }
 
   @Test(arguments: [nil, Plant.forgetsAloneEpoch, .ignoresFloor, .anyPrimarySuffices])
   func `a former primary does not replace a successor that has gone on alone`(plant: Plant?) throws {
     let world = try group(nodes: 2, plants: plant.map { [$0] } ?? [])
-    world.crash(0)
-    try settle(world)
+    let sentinels = world.sentinels.map(\.host)
+    world.partition([0], from: [1] + sentinels)
+    let isReplaced = world.run(for: 30_000) { $0.nodes[1].core?.isReplica == false }
+    try #require(isReplaced)
+    // The sentinels would otherwise correct their records by the successor's INFO.
+    world.partition([1], from: sentinels)
     try write(on: 1, in: world)
-    world.crash(1)
-    world.restart(0)
+    world.crash(1, losesPower: true)
+    world.heal()
     #expect(promotes(0, in: world) == (plant != nil))
   }
 
@@ -72,7 +76,7 @@ import Testing
     world.cut(from: [0], to: [1])
     world.run(for: 3000)
     try write(on: 0, in: world)
-    for host in [0, 2] { world.crash(host) }
+    for host in [0, 2] { world.crash(host, losesPower: true) }
     world.heal()
     #expect(promotes(1, in: world) == isPlanted)
   }

@@ -141,6 +141,7 @@ extension NodeCore {
   func noteWatchedPrimary() {
     watch.handover = nil
     guard exchange(&watch.isFormerPrimary, with: false), watch.source == .elected else { return }
+    if case .resigning = shutdown.phase { log(.notice, "The primary's role is handed over.") }
     watch.dismissClients(besides: replicas)
   }
 

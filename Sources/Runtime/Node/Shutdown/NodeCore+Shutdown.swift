@@ -105,11 +105,13 @@ extension NodeCore {
     case .resigning(let until, _):
       guard failover == nil else { return }
       // Repeated, as a sentinel may just have subscribed.
-      guard isReplica || steadyTime >= until else {
-        _ = askForSuccessor()
+      // A fenced member stays until it is told to follow, because the election may still need it.
+      let isReplaced: Bool = isReplica && !isWatchedMember
+      guard isReplaced || steadyTime >= until else {
+        if !isReplica { _ = askForSuccessor() }
         return
       }
-      log(.notice, isReplica ? "The primary's role is handed over." : "No sentinel has found a successor.")
+      log(.notice, isReplaced ? "The primary's role is handed over." : "No sentinel has found a successor.")
       return proceedToShutdown(save: shutdown.saves, now: false, force: shutdown.isForced, session: nil)
     case .waitingForReplicas(let until):
       guard laggingReplicas == 0 || steadyTime >= until else { return }

@@ -58,6 +58,14 @@ package struct WatchedGroup {
     return forgetting.count == 1 && isAtRest && hasOtherCopy && (wiped.isEmpty || world.faults.sentinelWipeShare == 0)
   }
 
+  /// Whether the node follows another replica, and no sentinel knows it. As in Redis, it then stays there.
+  fileprivate func isHidden(_ node: SimulatedNode) -> Bool {
+    guard let source: String = node.core?.primaryEndpoint?.host, let primary: SimulatedNode = world.settledPrimary
+    else { return false }
+    let known: [MonitoredInstance] = world.sentinels.flatMap { $0.core?.groups.first?.replicas ?? [] }
+    return source != World.address(primary.host) && !known.contains { $0.address.host == World.address(node.host) }
+  }
+
   /// Gives a replica priority 0 for a while.
   func changeReplicaPriority() {
     let replicas: [SimulatedNode] = world.nodes.filter {
@@ -84,21 +92,14 @@ extension World {
     guard let core: NodeCore = settledPrimary?.core, let machine: QuorumMachine = core.quorum?.machine else {
       return false
     }
-    let eligible: [SimulatedNode] = nodes.filter { $0.core?.configuration.mayFollowAsMember == true && !isHidden($0) }
+    let eligible: [SimulatedNode] = nodes.filter {
+      $0.core?.configuration.mayFollowAsMember == true && !WatchedGroup(in: self).isHidden($0)
+    }
     let names: [MemberName] = eligible.compactMap { $0.core?.quorum?.configuration.own }.sorted()
     guard machine.mayChangeMembers, names.count == eligible.count, machine.membership.sets == [names] else {
       return false
     }
     return eligible.allSatisfy(\.remembers)
       && sentinels.allSatisfy { !$0.isUp || $0.core?.groups.first?.record?.latest.epoch == machine.epoch }
-  }
-
-  /// Whether the node follows another replica, and no sentinel knows it. As in Redis, it then stays there.
-  private func isHidden(_ node: SimulatedNode) -> Bool {
-    guard let source: String = node.core?.primaryEndpoint?.host, let primary: SimulatedNode = settledPrimary else {
-      return false
-    }
-    let known: [MonitoredInstance] = sentinels.flatMap { $0.core?.groups.first?.replicas ?? [] }
-    return source != World.address(primary.host) && !known.contains { $0.address.host == World.address(node.host) }
   }
 }
