@@ -77,7 +77,6 @@ import Testing
     world.run(for: 3000)
     try write(on: 0, in: world)
     for host in [0, 2] { world.crash(host, losesPower: true) }
-    world.heal()
     #expect(promotes(1, in: world) == isPlanted)
   }
 
