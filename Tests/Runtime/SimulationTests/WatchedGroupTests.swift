@@ -239,8 +239,9 @@ import Testing
   }
 
   /// In these seeds, a primary left each new quorum at once; a sentinel took a former primary's departure for the end
-  /// of the quorum; and a member was left following the former primary.
-  @Test(arguments: [700_649, 701_252, 700_539] as [UInt64])
+  /// of the quorum; a member was left following the former primary; and a sentinel without its state, which reached no
+  /// member, promoted a stale replica.
+  @Test(arguments: [700_649, 701_252, 700_539, 820_240] as [UInt64])
   func `a group becomes whole again after stale news`(seed: UInt64) {
     #expect(Trial(watchedSeed: seed).run().violations.map(\.description) == [])
   }

@@ -138,6 +138,7 @@ extension SentinelCore {
       if let membership = group.membership, !membership.names.isEmpty {
         lines.append("\(Self.membersField)\(n):\(group.name) \(membership.words.joined(separator: " "))")
       }
+      if group.isGuarded { lines.append("\(Self.guardedField)\(n):\(group.name) \(group.watch.epoch)") }
       if let refusal = group.refusal {
         lines.append("\(Self.refusalField)\(n):" + String(refusal.map { $0.isNewline ? " " : $0 }))
       }

@@ -92,6 +92,7 @@ extension SentinelCore {
     context.links[id]?.kind = text.contains("\(Self.kindField):1") ? .fencing : .notFencing
     context.links[id]?.keepsRecords = text.contains("\(Self.recordsField):1")
     takeMemberships(text, id)
+    takeGuardedEpochs(text, id)
     for name in context.links[id]?.users ?? [] { if let g = groupIndex(name) { groups[g].noteCompany(&context) } }
   }
 
@@ -112,6 +113,21 @@ extension SentinelCore {
       groups[g].learnMembership(membership, &context)
     }
   }
+
+  /// Learns which common groups are guarded. A sentinel that has lost its state, and reaches no member, would otherwise
+  /// promote a stale replica by Redis's rules.
+  private mutating func takeGuardedEpochs(_ information: String, _ id: LinkID) {
+    for field in InfoText(information).fields where field.name.hasPrefix(Self.guardedField) {
+      let words: [String] = field.value.split(separator: " ").map(String.init)
+      guard words.count == 2, context.links[id]?.users.contains(words[0]) == true, let g: Int = groupIndex(words[0]),
+        let epoch: UInt64 = SentinelEpoch.parse(words[1])
+      else { continue }
+      groups[g].watch.reportedEpoch = max(groups[g].watch.reportedEpoch, epoch)
+    }
+  }
+
+  /// A field in INFO's Sentinel section, followed by a number: the name of a guarded group, and its newest epoch.
+  static let guardedField: String = "sentinel_tern_guarded"
 
   /// A field in INFO's Sentinel section, followed by a number: the members of a group with a quorum, and the version of
   /// that list.

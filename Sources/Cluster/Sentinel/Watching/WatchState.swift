@@ -5,7 +5,7 @@ import TernQuorum
 struct WatchState: Sendable {
   /// Saved before anything depends on it. nil if this sentinel has lost it, or has never had one.
   var record: ElectionRecord?
-  /// The newest epoch in the data of any member that has reported to this process.
+  /// The newest epoch in the data of any member that has reported to this process, or that another sentinel knows.
   var reportedEpoch: UInt64 = 0
   /// The quorum's epochs up to this one are over, because the group has returned to Redis's rules.
   var endedEpoch: UInt64 = 0
