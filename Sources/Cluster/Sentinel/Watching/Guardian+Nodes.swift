@@ -19,6 +19,7 @@ extension Guardian {
       noteEndOfQuorum(report, &context)
     }
     if let listed: KnownNodes = report.offer?.nodes { meetNodes(listed, &context) }
+    if ref == .primary { meetLeader(followedBy: report, &context) }
     for node in group.nodes { tellNodes(to: node, &context) }
   }
 
@@ -71,6 +72,15 @@ extension Guardian {
       guard !context.postponesDiscovery(of: entry.address, in: group.name) else { continue }
       group.discoverReplica(entry.address, &context)
     }
+  }
+
+  /// The supposed primary may follow a leader that is in no list, as after it has left the quorum and joined again.
+  private mutating func meetLeader(followedBy report: InfoReport, _ context: inout SentinelContext) {
+    guard watchedReport(of: .primary)?.state == .follower, report.primaryLink.isUp == true,
+      let host: String = report.primaryLink.host, let port: Int = report.primaryLink.port
+    else { return }
+    let leader = ServerAddress(host: host, port: port)
+    if !context.postponesDiscovery(of: leader, in: group.name) { group.discoverReplica(leader, &context) }
   }
 
   // MARK: news for the nodes
