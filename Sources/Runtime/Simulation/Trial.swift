@@ -253,7 +253,9 @@ package struct Trial: Sendable {
 
   private func checkLedger(_ world: World, _ fail: (Kind, String) -> Void) {
     if let first = world.ledger.violations.first { fail(.ledger, first) }
-    if world.ledger.disasters > 0, faults.sparesQuorum {
+    // A lone member of a watched group is untrusted after a stop that has interrupted a promise. It still loses
+    // nothing, which `conclude` checks.
+    if world.ledger.disasters > 0, faults.sparesQuorum, !isWatched {
       fail(
         .disaster,
         """

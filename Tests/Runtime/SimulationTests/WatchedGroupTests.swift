@@ -89,6 +89,15 @@ import Testing
     #expect(world.ledger.leaders.count == 1)
   }
 
+  @Test func `a replica with priority 0 leaves only after its removal is committed`() throws {
+    let world = try group()
+    #expect(Terminal(world, to: world.nodes[2])("CONFIG SET replica-priority 0") == "OK")
+    world.run(for: 900)
+    #expect(logs("is no longer a member", in: world) && !logs("has left its quorum", in: world))
+    world.run(for: 10_000)
+    #expect(logs("node-2: This replica has left its quorum", in: world))
+  }
+
   @Test func `the group survives its primary, and later that one's successor`() throws {
     let world = try group()
     for count in 1...2 {

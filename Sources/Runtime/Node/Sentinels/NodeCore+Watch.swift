@@ -10,6 +10,7 @@ extension NodeCore {
   /// One scan may have seen a sentinel in the middle of its first commands.
   private static let scansUntilDeparture: Int = 2
   private static let ticksUntilDeparture: Int = 50
+  private static let seatlessMilliseconds: Int64 = 1000
   private static let handoverMilliseconds: Int64 = 10_000
 
   // MARK: the primary
@@ -131,9 +132,20 @@ extension NodeCore {
     quorum?.machine?.note(member, wantsSeat: try call.integer(2) != 0)
   }
 
-  /// A follower whose settings no longer suit a member leaves, as soon as its leader has removed it.
+  /// A follower whose settings no longer suit a member leaves, when it is sure that its leader has removed it. Its id
+  /// ends with the departure, so an election that still counted it would wait for ever.
   private func reviewOwnSeat() {
-    guard isWatchedMember, !configuration.mayFollowAsMember, isConnectedToPrimary, !holdsWatchedSeat else { return }
+    guard let quorum, isWatchedMember, !configuration.mayFollowAsMember, isConnectedToPrimary, !holdsWatchedSeat else {
+      watch.seatless = nil
+      return
+    }
+    // The removal may not be committed yet, and an entry that adds this node may still be on its way.
+    guard let seatless = watch.seatless, steadyTime - seatless.since > Self.seatlessMilliseconds else {
+      watch.seatless = (watch.seatless?.since ?? steadyTime, engine.log.endOffset)
+      return
+    }
+    guard quorum.point.settled > seatless.logEnd else { return }
+    watch.seatless = nil
     beginDeparture(.replica(reason: "its settings do not suit a member"))
   }
 

@@ -75,7 +75,7 @@ package struct WatchedGroup {
     world.count(.seatChange)
     world.noteFault("\(node.name) gets priority 0")
     node.take(["CONFIG", "SET", "replica-priority", "0"])
-    restorePriority(of: node, after: Int64.random(in: 50...1_500, using: &world.random))
+    restorePriority(of: node, after: Int64.random(in: 50...4_000, using: &world.random))
   }
 
   private func restorePriority(of node: SimulatedNode, after delay: Int64) {
