@@ -64,7 +64,8 @@ extension Guardian {
   private mutating func meetNodes(_ listed: KnownNodes, _ context: inout SentinelContext) {
     let members: [MemberName] = group.nodes.flatMap { watchedReport(of: $0)?.members ?? [] }
     group.watch.nodes = group.watch.nodes.updated(by: listed, members: members)
-    guard group.primary.quorum?.state != .leader || group.primary.isSubjectivelyDown else { return }
+    let holdsLease: Bool = group.primary.quorum.map { $0.state == .leader && $0.leaseMilliseconds > 0 } ?? false
+    guard !holdsLease || group.primary.isSubjectivelyDown else { return }
     let found: [MemberName] = group.nodes.compactMap { watchedReport(of: $0)?.member }
     guard !listed.entries.allSatisfy({ found.contains($0.name) }) else { return }
     // Nodes may have exchanged their addresses, so a missing one can be at any of them.
