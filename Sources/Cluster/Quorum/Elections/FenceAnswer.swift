@@ -66,18 +66,17 @@ package struct FenceAnswer: Hashable, Sendable {
   /// last led epoch or 0, owed epoch or 0, owed offset, cluster or an empty string, knows of a commit, member id,
   /// latest winner, roster]`. Each of the last three may be an empty string.
   package var reply: RESPValue {
-    .array([
-      .integer(Int64(clamping: position.historyEpoch)), .integer(position.offset), .integer(isTrusted ? 1 : 0),
-      .integer(Int64(clamping: boots)), .integer(Int64(membership.names.count)), .integer(Int64(membership.copies)),
-      .integer(Int64(keys)),
-      .bulkString(Array("\(membership.version)".utf8)),
-      .bulkString(Array(membership.list.utf8)),
-      .integer(Int64(clamping: lastLed ?? 0)), .integer(Int64(clamping: owed?.historyEpoch ?? 0)),
-      .integer(owed?.offset ?? 0),
-      .bulkString(Array((cluster ?? "").utf8)), .integer(knowsCommit ? 1 : 0),
-      .bulkString(Array((member ?? "").utf8)), .bulkString(Array((latestWinner?.description ?? "").utf8)),
-      .bulkString(Array((roster?.text ?? "").utf8)),
-    ])
+    func number(_ value: UInt64?) -> RESPValue { .integer(Int64(clamping: value ?? 0)) }
+    func flag(_ isSet: Bool) -> RESPValue { .integer(isSet ? 1 : 0) }
+    func text(_ value: String?) -> RESPValue { .bulkString(Array((value ?? "").utf8)) }
+    var fields: [RESPValue] = [
+      number(position.historyEpoch), .integer(position.offset), flag(isTrusted), number(boots),
+    ]
+    fields += [.integer(Int64(membership.names.count)), .integer(Int64(membership.copies)), .integer(keys)]
+    fields += [text("\(membership.version)"), text(membership.list), number(lastLed)]
+    fields += [number(owed?.historyEpoch), .integer(owed?.offset ?? 0), text(cluster), flag(knowsCommit)]
+    fields += [text(member), text(latestWinner?.description), text(roster?.text)]
+    return .array(fields)
   }
 
   /// The command that promotes the member which has given this answer.
