@@ -35,8 +35,8 @@ struct CatchUp: Sendable {
 ///
 /// An instance that waits for others cannot tell whether they have yet to be started, or run where it cannot find them.
 /// If it has the cluster's data, it is ready then, because an ordered start depends on that. If it has started empty,
-/// it may be part of a deploy that discards the old directories, so it is ready only inside a working cluster. The
-/// *strict* probe asks every instance for that.
+/// it may be part of a deploy that discards the old directories, so it first becomes ready inside a working cluster.
+/// The *strict* probe always asks for a working cluster.
 extension Coordinator {
   private static let lagBytesMax: Int64 = 16 << 20
 
@@ -84,7 +84,8 @@ extension Coordinator {
         """
     }
     let hasStartedEmpty: Bool = catchUp.hasStartedEmpty && !settings.plants.has(.isReadyWhileEmpty)
-    let mayWait: Bool = !isStrict && !hasStartedEmpty || settings.plants.has(.isReadyWhileWaiting)
+    let hasData: Bool = !hasStartedEmpty || catchUp.hasSettled
+    let mayWait: Bool = !isStrict && hasData || settings.plants.has(.isReadyWhileWaiting)
     if let unfitness { return mayWait && awaitsStarts ? nil : unfitness }
     // A non-voter replaces nobody, so it need not wait for a missing voter.
     let mayReplaceVoter: Bool = hasStartedEmpty && own.instance.votes
