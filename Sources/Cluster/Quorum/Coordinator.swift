@@ -68,7 +68,7 @@ package struct Coordinator: Sendable {
   var peerResponseTimeout: Int64 { max(settings.linkTimeout, baseLeaderSilenceTimeout) + 2 * roundTrip }
   /// How many milliseconds a leader may be silent, before the allowance for slow links is added. The value is
   /// `tern-election-timeout` if that is set, and is otherwise derived from the voters' recent pauses.
-  var baseLeaderSilenceTimeout: Int64 {
+  package var baseLeaderSilenceTimeout: Int64 {
     settings.electionTimeout ?? max(table.pauses.electionTimeout(now: now), settings.lease)
   }
   /// How many milliseconds a leader that has been working may be silent before it is replaced, including the allowance

@@ -83,6 +83,9 @@ extension NodeCore {
 
   var coordinationDeadline: Int64? { quorum?.isReady == true ? coordination?.nextStep : nil }
 
+  /// The milliseconds after which this member now gives up on a silent leader; nil unless the members elect.
+  package var presentElectionTimeout: Int64? { coordination?.coordinator.baseLeaderSilenceTimeout }
+
   /// Requests a step of the coordinator if its timer has expired. `coordinate` then takes the step.
   func advanceCoordination() {
     if let coordination, steadyTime >= coordination.nextStep { coordination.nextStep = .min }

@@ -8,6 +8,8 @@ struct ProgressCheck {
   /// A silenced connection takes up to three election timeouts to notice, in addition to the fault that made it
   /// necessary.
   private static let silenceMilliseconds: Int64 = 4200
+  /// The longest election timeout, in milliseconds, that `bound` includes.
+  private static let coveredTimeout: Int64 = 1000
 
   /// In milliseconds.
   var bound: Int64
@@ -35,7 +37,11 @@ struct ProgressCheck {
     let stalled: Int64 = world.now - (since ?? world.now)
     since = since ?? world.now
     let followsSilence: Bool = world.now - stalled - world.silencer.silencedAt < Self.silenceMilliseconds
-    guard stalled > bound + (followsSilence ? Self.silenceMilliseconds : 0), violation == nil else { return }
+    // Repeated partitions raise the election timeouts, which the members derive from the pauses that they have seen.
+    let longestTimeout: Int64 = world.nodes.compactMap { $0.core?.presentElectionTimeout }.max() ?? 0
+    let allowance: Int64 =
+      max(0, longestTimeout - Self.coveredTimeout) + (followsSilence ? Self.silenceMilliseconds : 0)
+    guard stalled > bound + allowance, violation == nil else { return }
     violation =
       "nothing was committed for \(stalled) ms until \(world.now - World.beginning), although a majority could talk"
   }
