@@ -158,12 +158,12 @@ extension UpstreamMachine {
     bytes += Self.command(["REPLCONF", "version", Self.valkeyVersion])
     handshake.expected.append(.version)
     let modules: [String] = configuration.modules.map { DownstreamMachine.moduleCapability + $0 }
-    let capabilities =
-      ["eof", "psync2", DownstreamMachine.fieldExpiryCapability] + (configuration.understandsLZ4 ? ["lz4"] : [])
-      + (holdsNothing ? [DownstreamMachine.emptyCapability] : [])
-      + (configuration.offersToJoin ? [DownstreamMachine.joinCapability] : [])
-      + (reclaims ? [DownstreamMachine.reclaimCapability] : [])
-      + (hasFollowedPrimary && !configuration.isMember ? [DownstreamMachine.returningCapability] : [])
+    var capabilities: [String] = ["eof", "psync2", DownstreamMachine.fieldExpiryCapability]
+    if configuration.understandsLZ4 { capabilities.append("lz4") }
+    if holdsNothing { capabilities.append(DownstreamMachine.emptyCapability) }
+    if configuration.offersToJoin { capabilities.append(DownstreamMachine.joinCapability) }
+    if reclaims { capabilities.append(DownstreamMachine.reclaimCapability) }
+    if hasFollowedPrimary, !configuration.isMember { capabilities.append(DownstreamMachine.returningCapability) }
     let ofMember: [String] =
       configuration.isMember ? [DownstreamMachine.heartbeatCapability, DownstreamMachine.comparisonCapability] : []
     let users: [String] = configuration.usersDigest.map { [DownstreamMachine.usersCapability + String($0)] } ?? []
