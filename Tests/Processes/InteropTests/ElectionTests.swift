@@ -307,9 +307,10 @@ import Testing
       try await Task.sleep(for: .milliseconds(50))
       task.cancel()
       let isAcknowledged = await task.value
+      // `leader()` reads from every node, so it would wait for the one that is held.
+      hold.release()
       // Then it was another that led.
       if isAcknowledged { #expect(try await trio.leader() != n) }
-      hold.release()
     }
     #expect(outcomes.all.unknown.contains { $0.hasPrefix("sent-") })
 
