@@ -305,6 +305,9 @@ def shop(instances, seconds):
 
 
 def trio(instances, seconds):
+    # A lookout that is killed before its first look leaves no trace, and its successor would seem to be the only one.
+    error = SystemExit("no lookout has begun; logs in %s" % instances.directory)
+    wait_until(lambda: instances.ask(instances.leader(), "LLEN", "lookouts") > 0, 60, 0.1, error, OSError)
     instances.inject_faults(seconds)
     # The last slots may not have been run yet.
     time.sleep(20)
