@@ -255,6 +255,11 @@ import Testing
     #expect(Trial(watchedSeed: seed).run().violations.map(\.description) == [])
   }
 
+  /// In this seed, the primary stops in good order while the sentinels record an epoch that it has prepared.
+  @Test func `a primary does not resume below an epoch that it has prepared`() {
+    #expect(Trial(watchedSeed: 832_959).run().violations.map(\.description) == [])
+  }
+
   @Test func `mixed faults break no promise`() {
     var writes = 0
     for seed: UInt64 in 1...4 {

@@ -158,6 +158,9 @@ extension QuorumMachine {
     promise.owed = nil
     let hasNewID: Bool = !history.replid2.isNone && history.secondReplidOffset == logEnd + 1
     promise.cleanEnd = .init(replid: history.replid, formerID: hasNewID ? history.replid2 : nil, offset: logEnd)
-    return promise
+    var final: QuorumPromise = promise
+    // The sentinels may have recorded a prepared epoch, so the next run must not resume in an earlier one.
+    final.epoch = max(promise.epoch, disk.preparedEpoch)
+    return final
   }
 }
