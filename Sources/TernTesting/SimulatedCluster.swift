@@ -89,8 +89,8 @@ public final class SimulatedCluster: @unchecked Sendable {
   }
 
   /// Starts a cluster whose data nodes load `modules`, as with `Node.Configuration.modules`. Each client keeps
-  /// incrementing a counter of its own. With the durability `.async`, the first node is the primary; with `.quorum`,
-  /// the sentinels elect the primary.
+  /// incrementing a counter of its own. The first node is the primary. With the durability `.quorum`, the nodes use
+  /// `tern-join`.
   ///
   /// - Parameters:
   ///   - seed: determines all random choices. The same seed and the same calls give the same run, to the byte.

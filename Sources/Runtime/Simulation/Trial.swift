@@ -144,15 +144,9 @@ package struct Trial: Sendable {
       clients += 1
     }
     // Settings that were added later are drawn last, so that the rest stays the same for each seed.
-    let copies = Int(draw(Int64(setup.members / 2 + 2)...Int64(setup.members)))
-    let spares = Int(draw(1...2))
-    let memberOrderPeriod = draw(500...2_500)
-    switch draw(0...7) {
-    case 0...1:
-      setup.spares = spares
-      faults.memberOrderPeriod = memberOrderPeriod
-    case 2: setup.copies = copies
-    default: break
+    if draw(0...3) == 0 {
+      setup.spares = Int(draw(1...2))
+      faults.memberOrderPeriod = draw(500...2_500)
     }
     drawDamage()
   }
@@ -204,7 +198,7 @@ package struct Trial: Sendable {
     if draw(0...3) == 0 { faults.proxyShare = 0.8 }
     if draw(0...3) == 0 { faults.checkPeriod = 1_500 }
     if draw(0...2) == 0, setup.storage == .always, setup.spares == 0 { faults.lostMajorityPeriod = 3_000 }
-    setup.membersElect = draw(0...1) == 0 && setup.copies == 0
+    setup.electsEarly = draw(0...1) == 0
     (workload.usesAnyMember, setup.forwards) = (draw(0...1) == 0 && setup.observers == 0, draw(0...1) == 0)
     setup.isShortOfMemory = draw(0...1) == 0 && setup.storage != .snapshots
   }

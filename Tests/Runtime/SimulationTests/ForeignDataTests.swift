@@ -99,39 +99,6 @@ import Testing
     #expect(ask(1, "TERN READY").hasPrefix("-NOTREADY"))
   }
 
-  @Test(arguments: [false, true])
-  func `in a fixed list, foreign data with a later epoch do not take over`(isRecovered: Bool) throws {
-    let list: String = (0...2).map { "\(World.address($0)):6379" }.joined(separator: " ")
-    func foundList(_ site: String) throws {
-      for node in world.nodes[0...2] {
-        node.configuration = try .fixed(list, own: node)
-        node.wipe()
-        world.restart(node.host)
-      }
-      try awaitReady([0, 1, 2])
-      try #require(ask(0, "SET site \(site)") == "OK")
-      world.run(for: 500)
-    }
-    try foundList("staging")
-    for _ in 0..<3 { #expect(Terminal(world, to: try world.settle().leader)("TERN HANDOVER") == "OK") }
-    try world.settle()
-    for host in 0...1 { world.crash(host) }
-    world.run(for: 3000)
-    if isRecovered { #expect(ask(2, "TERN RECOVER FORCE") == "OK") }
-    world.run(for: 500)
-    world.crash(2)
-    world.moveVolume(of: world.nodes[2], to: world.nodes[4])
-    try foundList("production")
-    restart(2, withVolumeOf: 4)
-    world.run(for: 6000)
-    #expect(alarm(of: 2)?.contains("another cluster") == true)
-    #expect(ask(0, "TERN READY") == "OK")
-    #expect(ask(1, "GET site") == "production")
-    #expect(ask(2, "TERN DISCARD") == "OK")
-    try awaitReady([0, 1, 2])
-    #expect(ask(2, "GET site") == "production")
-  }
-
   @Test func `a single node keeps its data until TERN DISCARD, if the cluster was founded without it`() throws {
     try found("production", on: [0, 1, 2])
     let single: SimulatedNode = world.nodes[3]

@@ -9,25 +9,19 @@ import Testing
 
 /// Rule 21: no command changes a member's role without an election, or its data without the log.
 @Suite(.long) struct MemberRefusalTests {
-  enum Layout: CaseIterable { case discovery, fixedList }
-
   /// A cluster whose members elect, and that allows DEBUG.
-  private func cluster(_ layout: Layout, size: Int = 3) throws -> World {
-    let world: World = .discovering(0) { $0.size = size }
-    let list: String = (0..<size).map { "\(World.address($0)):6379" }.joined(separator: " ")
-    for node in world.nodes[0..<size] {
-      if layout == .fixedList { node.configuration = try .fixed(list, own: node) }
+  private func cluster() throws -> World {
+    let world: World = .discovering(0)
+    for node in world.nodes[0...2] {
       node.configuration.enableDebugCommand = .yes
       world.restart(node.host)
     }
-    try world.settle(voters: size)
+    try world.settle()
     return world
   }
 
-  @Test(arguments: Layout.allCases) func `a leader refuses a member before 0.7.0, and names both releases`(
-    layout: Layout
-  ) throws {
-    let world: World = try cluster(layout)
+  @Test func `a leader refuses a member before 0.7.0, and names both releases`() throws {
+    let world: World = try cluster()
     let leader = try #require(world.nodes.first { $0.core?.leads == true })
     let member = Terminal(world, to: leader)
     // The capabilities of a member of 0.6.0.
@@ -39,7 +33,7 @@ import Testing
   }
 
   @Test func `a follower that refuses its leader names both releases`() throws {
-    let world: World = try cluster(.discovery)
+    let world: World = try cluster()
     let follower = try #require(world.nodes.first { $0.core?.leads == false })
     world.perform(in: follower) { core, _ in core.perform([UpstreamAction.metOutdatedLeader(link: core.upstream.link)])
     }
@@ -48,9 +42,8 @@ import Testing
     #expect(refusal.contains("this member runs Tern \(TernVersion.current)"))
   }
 
-  @Test(arguments: Layout.allCases)
-  func `members that elect refuse every order to change their role`(layout: Layout) throws {
-    let world: World = try cluster(layout)
+  @Test func `members that elect refuse every order to change their role`() throws {
+    let world: World = try cluster()
     let orders: [String] = [
       "REPLICAOF NO ONE", "slaveof no one", "REPLICAOF 10.0.0.7 6379", "SLAVEOF 10.0.0.1 6379", "FAILOVER",
       "TERN PREPARE 9", "TERN FENCE 9223372036854775807", "TERN PROMOTE 9 1 0 1", "TERN FOLLOW 9 10.0.0.7 6379",
@@ -72,14 +65,14 @@ import Testing
 
   @Test(arguments: ["POPULATE 3", "RELOAD", "RELOAD NOSAVE", "LOADAOF", "CHANGE-REPL-ID"])
   func `DEBUG changes no data of a member`(subcommand: String) throws {
-    let world: World = try cluster(.discovery)
+    let world: World = try cluster()
     for node in world.nodes[0...2] {
       #expect(Terminal(world, to: node)("DEBUG " + subcommand).contains("not allowed on a member of a quorum"))
     }
   }
 
   @Test func `a script cannot keep its writes from the followers`() throws {
-    let world: World = try cluster(.discovery)
+    let world: World = try cluster()
     let (leader, others) = try world.settle()
     let script: String = "redis.set_repl(redis.REPL_NONE);return(redis.call('set','k','v'))"
     #expect(Terminal(world, to: leader)("EVAL \(script) 0") == "OK")
@@ -87,7 +80,7 @@ import Testing
   }
 
   @Test func `a mirror changes no data of a member that does not lead`() throws {
-    let world: World = try cluster(.discovery)
+    let world: World = try cluster()
     let follower: SimulatedNode = try world.settle().others[0]
     world.perform(in: follower) { core, now in
       core.relocate(to: nil, abandons: true, now: now)
@@ -96,47 +89,5 @@ import Testing
       }
     }
     #expect(world.digestConflicts() == [])
-  }
-
-  @Test func `a member that an earlier release has let leave is not ready, and the others elect without it`() throws {
-    let world: World = try cluster(.discovery, size: 5)
-    let (leader, others) = try world.settle(voters: 5)
-    world.perform(in: others[0]) { core, _ in core.leadWithoutEpoch("a client") }
-    world.run(for: 1000)
-    #expect(Terminal(world, to: others[0])("TERN READY").hasPrefix("-NOTREADY this member has left its quorum"))
-    #expect(Terminal(world, to: leader)("TERN DOCTOR").contains("has left the cluster by REPLICAOF"))
-    world.crash(leader.host)
-    #expect(world.run(for: 5000) { $0.workingLeader != nil })
-  }
-
-  @Test func `where sentinels elect, REPLICAOF works, and makes the member unready`() throws {
-    let world: World = .discovering(0)
-    let node: SimulatedNode = world.nodes[0]
-    node.configuration = try .fixed("10.0.0.1:6379 10.0.0.2:6379 10.0.0.3:6379", own: node)
-    node.configuration.membership.electors = .sentinels
-    world.restart(0)
-    world.run(for: 500)
-    let terminal = Terminal(world, to: node)
-    #expect(terminal("REPLICAOF NO ONE") == "OK")
-    #expect(terminal("SET k v") == "OK")
-    #expect(terminal("TERN READY").hasPrefix("-NOTREADY this member has left its quorum"))
-  }
-}
-
-extension Configuration {
-  /// A member of a quorum with this list.
-  static func fixed(_ list: String, own: SimulatedNode) throws -> Configuration {
-    let text: String = """
-      dir /data
-      tern-durability quorum
-      tern-members \(list)
-      tern-member \(own.address):6379
-      tern-forward yes
-      repl-diskless-sync-delay 0
-      save ""
-      appendonly yes
-      appendfsync always
-      """
-    return try parse(text.utf8, environment: ConfigurationEnvironment())
   }
 }

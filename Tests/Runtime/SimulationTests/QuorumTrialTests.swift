@@ -37,22 +37,11 @@ import Testing
     #expect(faults.count >= 10, "\(faults)")
   }
 
-  @Test(arguments: [337_622_806, 337_622_610] as [UInt64]) func `a member stays trusted after a short write`(
-    seed: UInt64
-  ) {
-    let report = Trial(seed: seed).run()
-    #expect(report.violations.isEmpty, describe(report))
-  }
-
   @Test func `a seed replays exactly`() {
     let first = Trial(seed: 5).run(keepsTranscript: true)
     #expect(first.transcript == Trial(seed: 5).run(keepsTranscript: true).transcript)
     #expect(first.transcript != Trial(seed: 6).run(keepsTranscript: true).transcript)
     #expect(first.transcript.count > 50)
-  }
-
-  @Test func `the errors of a deposed leader do not overtake a read from its time as a follower`() {
-    #expect(Trial(seed: 1_715_839_799).run().violations.map(\.description) == [])
   }
 
   /// The bugs that nearly every seed finds. `Tests/Scripts/planted-bugs.sh` looks for all of them.
@@ -96,7 +85,7 @@ import Testing
     #expect(world.nodes.allSatisfy { $0.remembers && $0.remembersWhenDown }, describe(world))
     let lost = try #require(world.nodes.first { $0 !== world.settledPrimary })
     world.crash(lost.host, losesPower: true)
-    lost.wipe()
+    lost.disk.replaceLog(byThatOf: SimulatedDisk())
     world.restart(lost.host)
     #expect(!lost.remembers && !lost.remembersWhenDown)
     world.faults.diskLatency = 100...100
@@ -116,7 +105,6 @@ import Testing
     world.crash(lost.host)
     #expect(world.run(for: 10_000) { $0.settledPrimary != nil }, describe(world))
     #expect(!world.isWhole && world.absences == ["\(lost.name) is down"])
-    lost.wipe()
     world.restart(lost.host)
     #expect(
       world.absences == [] && world.divergences().contains("\(lost.name) does not follow \(world.nodes[0].name)"),
@@ -188,21 +176,20 @@ import Testing
     #expect(world.ledger.disasters == 0)
   }
 
-  @Test func `a member that lost its disk follows only after a fence, and then counts again`() throws {
+  @Test func `a member that lost its disk returns as a new member, and takes the old seat`() throws {
     let world = cluster(43)
     #expect(world.run(for: 20_000) { $0.settledPrimary != nil }, describe(world))
     let leader = try #require(world.settledPrimary)
     let lost = try #require(world.nodes.first { $0 !== leader })
+    let formerName = try #require(lost.memberName)
     world.crash(lost.host)
     lost.wipe()
     world.restart(lost.host)
-    world.run(for: 500)
-    let epoch = try #require(world.ledger.leaders.keys.max())
-    lost.take(["TERN", "FOLLOW", "\(epoch)", leader.address, "6379"], asSentinel: true)
-    world.run(for: 300)
-    #expect(lost.core?.upstream.isConnected == false, describe(world))
-    #expect(world.run(for: 60_000) { $0.settledPrimary != nil && lost.remembers }, describe(world))
-    #expect((world.ledger.leaders.keys.max() ?? 0) > epoch)
+    #expect(lost.memberName != formerName && !lost.remembers)
+    let isReplaced = world.run(for: 60_000) {
+      $0.settledPrimary != nil && lost.remembers && $0.voters.count == 3 && $0.voters.allSatisfy { $0 != nil }
+    }
+    #expect(isReplaced, describe(world))
     let end = world.concludeHistory(at: try #require(world.settledPrimary))
     #expect(world.history.lostWrites { end[$0] ?? .nothing } == 0)
     #expect(world.history.violations() == [], describe(world))

@@ -74,16 +74,6 @@ import Testing
     try expectChoiceByOperator()
   }
 
-  @Test func `a fixed list does not elect the longest log either`() throws {
-    let list: String = (0...2).map { "\(World.address($0)):6379" }.joined(separator: " ")
-    for node in world.nodes[0...2] {
-      node.configuration = try .fixed(list, own: node)
-      try runAlone(node.host, as: .singleNode, commands: node.host == 0 ? Self.records : Self.counter)
-    }
-    startTogether()
-    try expectChoiceByOperator()
-  }
-
   @Test(arguments: [Past.singleNode, .clusterOfOne], [Past.singleNode, .clusterOfOne])
   func `the only founder with keys wins over longer logs`(first: Past, others: Past) throws {
     try runAlone(0, as: first, commands: Self.records)

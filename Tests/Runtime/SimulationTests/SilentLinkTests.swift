@@ -71,8 +71,8 @@ import Testing
       let world = World(seed: 1)
       var setup = QuorumSetup()
       setup.sentinels = 1
-      world.startQuorumCluster(setup)
-      try #require(world.run(for: 20_000) { $0.settledPrimary != nil })
+      WatchedGroup(in: world).start(setup)
+      try #require(world.run(for: 20_000) { $0.isGuarded })
       let leader = try #require(world.settledPrimary)
       begin(world)
       world.crash(leader.host)

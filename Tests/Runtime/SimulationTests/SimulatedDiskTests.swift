@@ -134,35 +134,25 @@ import Testing
   }
 
   @Test func `a founding goes on after its leader crashes before the first commit`() throws {
-    let world: World = cluster(64)
+    let world: World = .discovering(3)
     #expect(world.run(for: 20_000) { $0.presentLeader != nil }, describe(world))
     let leader = try #require(world.presentLeader?.node)
-    let others = world.nodes.filter { $0 !== leader }
+    let others = world.nodes[0...2].filter { $0 !== leader }
     for node in others { world.crash(node.host) }
     world.run(for: 300)
     world.crash(leader.host)
-    for node in world.nodes { world.restart(node.host) }
+    for host in 0...2 { world.restart(host) }
     #expect(others.allSatisfy { $0.storedPromise?.owed != nil })
     #expect(world.run(for: 20_000) { $0.settledPrimary === leader }, describe(world))
-    #expect(world.ledger.disasters == 1, describe(world))
+    #expect(world.ledger.violations == [])
   }
 
-  @Test(arguments: [false, true])
-  func `a member waits for a majority whose volumes are not mounted`(getsLateFence: Bool) throws {
+  @Test func `a member waits for a majority whose volumes are not mounted`() throws {
     let world: World = cluster(64)
     #expect(world.run(for: 20_000) { $0.settledPrimary != nil }, describe(world))
     world.run(for: 3_000)
-    // A sentinel that has missed the founding may have begun another election.
-    #expect(world.run(for: 20_000) { $0.settledPrimary != nil }, describe(world))
     let leaderships: Int = world.ledger.leaders.count
-    let epoch = try #require(world.settledPrimary?.storedPromise?.epoch)
     world.loseMajorityOfDisks()
-    if getsLateFence {
-      let empty = try #require(world.nodes.first { $0.isUnmounted })
-      world.run(for: 100)
-      empty.take(["TERN", "FENCE", "\(epoch)"], asSentinel: true)
-      #expect(world.run(for: 300) { _ in empty.storedPromise?.owed?.historyEpoch == epoch }, describe(world))
-    }
     #expect(world.nodes.count(where: \.isUnmounted) == 2)
     #expect(world.run(for: 10_000) { $0.nodes.allSatisfy { !$0.isUnmounted } })
     #expect(world.ledger.leaders.count == leaderships, describe(world))

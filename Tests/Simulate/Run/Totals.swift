@@ -77,7 +77,7 @@ extension ReachedCases {
 extension Trial.Report {
   var summary: String {
     let more =
-      (setup.spares > 0 ? " and \(setup.spares) spare" : "") + (setup.copies > 0 ? " with \(setup.copies) copies" : "")
+      (setup.spares > 0 ? " and \(setup.spares) spare" : "")
     let what =
       "seed \(seed): \(setup.members) members\(more), \(setup.storage.rawValue), \(operations) operations, "
       + "\(acknowledgedWrites) acknowledged writes, \(leaderships) leaderships, \(virtualMilliseconds / 1000) "

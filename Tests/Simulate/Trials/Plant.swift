@@ -42,11 +42,12 @@ extension Plant {
     switch self {
     case .forgetsPromise, .answersBeforeDisk, .isReadyWhileEmpty, .trustsStaleUsers: 2
     case .resumesLeadership, .skipsFence, .servesWithoutLease, .promotesRestarted, .acknowledgesUnsynced: 4
-    case .acknowledgesBeforeQuorum, .answersWithinLease, .claimsRelease, .ignoresLostDisks: 6
+    case .acknowledgesBeforeQuorum, .answersWithinLease, .claimsRelease: 6
     case .forgetsFreedData, .trustsRecovery: 3
     case .ignoresRivals: 1
     case .choosesFromMinority, .servesWithoutLeading, .cutsCommitted: 12
-    case .releasesAtTimeout, .answersReadsAtOnce, .forgetsDistrust, .trustsRepaired: 25
+    case .releasesAtTimeout, .answersReadsAtOnce: 25
+    case .forgetsDistrust, .trustsRepaired, .ignoresLostDisks: nil
     case .keepsHeldReplies, .choosesByOffset, .countsObservers, .countsByOldMembership, .countsLeaseFromAnswer,
       .trustsAmnesiac,
       .trustsBlank, .choosesUntrusted, .raisesHistoryEarly, .regainsTrustEarly:
@@ -88,7 +89,6 @@ extension Trial {
     setup.sentinels = 3
     setup.observers = 0
     setup.spares = 0
-    setup.copies = 0
     faults.memberOrderPeriod = 0
     faults.diskFailureShare = 0
     faults.failingDiskPeriod = 0
@@ -102,7 +102,7 @@ extension Trial {
     faults.ambushShare = 0
     faults.lostMajorityPeriod = 0
     faults.checkPeriod = 0
-    (setup.membersElect, setup.forwards, workload.usesAnyMember) = (false, false, plant == .servesWithoutLeading)
+    (setup.electsEarly, setup.forwards, workload.usesAnyMember) = (false, false, plant == .servesWithoutLeading)
     clients = 3
     workload.readers = 0
     lean(to: plant)

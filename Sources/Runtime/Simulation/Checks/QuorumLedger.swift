@@ -142,7 +142,7 @@ extension World {
       note("members are now \(machine.membership.names.joined(separator: " "))")
     }
     guard let committed = machine.committed, committed > node.checked.committed else { return }
-    if node.configuration.discovers, let cluster = core.clusterID {
+    if node.configuration.isMember, let cluster = core.clusterID {
       if ledger.cluster ?? cluster != cluster { ledger.note("\(node.name) leads a second cluster") }
       ledger.cluster = cluster
     }

@@ -21,7 +21,7 @@ extension SimulatedNode {
 
   /// Call this after each event. It includes suspended holders, whose programs may read before their nodes run again.
   func checkReadLeases() {
-    guard configuration.discovers, world.ledger.violations.isEmpty else { return }
+    guard configuration.isMember, world.ledger.violations.isEmpty else { return }
     for holder in world.nodes where holder.holdsReadLease {
       if holder === self {
         for other in world.nodes { checkLease(against: other) }

@@ -430,6 +430,8 @@ package final class SimulatedNode: SimulatedProcess {
     switch effect {
     case .log(let level, let text):
       if text.hasPrefix("Full resync from") { world.checkNeed(ofFullSyncOf: self, core) }
+      // A trial with sentinels makes no more members forget than an election survives.
+      if text.contains("Too few members remember"), !world.sentinels.isEmpty { world.ledger.noteDisaster() }
       if level >= .notice { world.note("\(name): \(text)") }
     case .connectPrimary(let link, let host, let port):
       links[link] = world.connect(from: self.host, token: link, to: host, port: port)

@@ -36,7 +36,7 @@ extension SimulatedNode {
 extension World {
   /// Adds the machines, without starting an instance. By default, discovery names those that are up.
   package func addMachines(_ setup: DiscoverySetup) {
-    ledger.members = QuorumMembership(names: [], copies: 0)
+    ledger.members = .unknown
     for index in 0..<setup.machines + setup.nonvoters {
       let text: String = """
         dir /data

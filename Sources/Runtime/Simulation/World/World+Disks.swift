@@ -25,7 +25,7 @@ extension World {
 
   /// A majority of the members restarts without its volumes. The others must wait for them, however long it takes.
   func loseMajorityOfDisks() {
-    guard let members = ledger.members, countingMemberships.count == 1, !isChangingMembers else { return }
+    guard let members = ledger.members, countingMemberships.count == 1 else { return }
     let counted: [SimulatedNode] = nodes.filter { members.names.contains($0.memberName ?? "") }
     guard counted.allSatisfy({ $0.isUp && !$0.isEnding && $0.remembers && $0.remembersWhenDown }) else { return }
     // The leader is among them: with it, the others could go on.

@@ -21,8 +21,7 @@ extension World {
     let remembering = nodes.count { node in
       node.memberName.map { membership.names.contains($0) } == true && remembers(node)
     }
-    let majority = membership.version > .configured ? membership.names.count / 2 + 1 : 1
-    return remembering >= max(majority, membership.names.count - membership.copies + 1)
+    return remembering >= membership.answersNeeded
   }
 
   /// The leader of the newest epoch among the nodes that accept orders.
@@ -37,54 +36,15 @@ extension World {
     return leader
   }
 
-  /// One change: a member goes, or a spare node comes. Not below three, and to no list of which too few remember.
+  /// An operator gives a stand-by a seat. The leader then takes that of another voter.
   func memberOrder() {
-    guard !isChangingMembers, let (leader, epoch, members) = presentLeader else { return }
-    let spares = nodes.filter { node in
-      node.isUp && asleep[node.host] == nil && node.memberName.map { !members.names.contains($0) } == true
+    guard let (leader, _, members) = presentLeader else { return }
+    let spares: [MemberName] = nodes.filter(\.isUp).compactMap(\.memberName)
+    guard let name: MemberName = spares.filter({ !members.names.contains($0) }).randomElement(using: &random) else {
+      return
     }
-    let others = members.names.filter { $0 != leader.memberName }
-    let removes = members.names.count > 3 && (spares.isEmpty || Bool.random(using: &random))
-    if removes, let name = others.randomElement(using: &random) {
-      return change(.remove(name), epoch)
-    }
-    guard let spare = spares.randomElement(using: &random), let name = spare.memberName else { return }
-    // A new member first has to follow, as the documentation says. For one that already does, the order changes
-    // nothing.
-    isChangingMembers = true
-    note("\(spare.name) is to follow \(leader.name) in epoch \(epoch), and to be a member")
-    spare.take(["TERN", "FENCE", "\(epoch)"], asSentinel: true)
-    after(Int64.random(in: 20...300, using: &random)) { world in
-      guard world.faults.memberOrderPeriod > 0, spare.isUp, world.asleep[spare.host] == nil else {
-        world.isChangingMembers = false
-        return
-      }
-      spare.take(["TERN", "FOLLOW", "\(epoch)", leader.address, "\(leader.port)"], asSentinel: true)
-      world.after(Int64.random(in: 100...1_500, using: &world.random)) { world in
-        world.isChangingMembers = false
-        if world.faults.memberOrderPeriod > 0 { world.change(.add(name), epoch) }
-      }
-    }
-  }
-
-  private func change(_ change: QuorumMembership.Change, _ epoch: UInt64) {
-    guard let (leader, present, members) = presentLeader, present == epoch else { return }
-    var names = members.names
-    let words: [String]
-    switch change {
-    case .add(let name):
-      names.append(name)
-      words = ["ADD", name]
-    case .remove(let name):
-      names.removeAll { $0 == name }
-      words = ["REMOVE", name]
-    }
-    let more = members.copies - (members.names.count / 2 + 1)
-    let version = QuorumMembership.Version(epoch: present, number: members.version.number + 1)
-    let new = QuorumMembership(version: version, names: names, copies: names.count / 2 + 1 + more)
-    guard !faults.sparesQuorum || isSpared(new, \.remembers) else { return }
     count(.memberOrder)
-    note("order to \(leader.name): TERN MEMBERS \(words.joined(separator: " "))")
-    leader.take(["TERN", "MEMBERS"] + words)
+    note("order to \(leader.name): TERN MEMBERS ADD \(name)")
+    leader.take(["TERN", "MEMBERS", "ADD", name])
   }
 }

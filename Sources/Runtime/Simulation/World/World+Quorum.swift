@@ -17,10 +17,8 @@ package struct QuorumSetup: Sendable {
   }
 
   package var members = 3
-  /// Nodes that only their own list of members names; they do nothing until an operator adds them.
+  /// Further instances, which are stand-bys.
   package var spares = 0
-  /// `tern-copies`; 0 for a majority.
-  package var copies = 0
   package var sentinels = 3
   /// Replicas that are not members, like a real Redis: they follow, but do not count.
   package var observers = 0
@@ -29,8 +27,8 @@ package struct QuorumSetup: Sendable {
   package var lease = 300
   package var timeout = 2_000
   package var downAfter = 600
-  /// The members hold elections, too, with `downAfter` as their timeout.
-  package var membersElect: Bool = false
+  /// Whether the members replace a silent leader after `downAfter`. Otherwise the sentinels usually come first.
+  package var electsEarly: Bool = false
   /// `tern-forward`
   package var forwards: Bool = false
   package var backlogBytes = 1 << 20
@@ -43,24 +41,17 @@ package struct QuorumSetup: Sendable {
 }
 
 extension World {
-  /// Starts only members and sentinels. There is no leader until the sentinels have fenced all members into an epoch.
+  /// Founds a cluster with `tern-join`, whose first node leads. Then starts the observers and the sentinels.
   package func startQuorumCluster(_ setup: QuorumSetup) {
-    let names = (0..<setup.members).map { "\(World.address($0)):6379" }
-    ledger.members = QuorumMembership(names: names, copies: setup.copies)
-    func start(_ name: String, _ list: [String]) {
-      let own = "\(World.address(processes.count)):6379"
-      let list = list.contains(own) ? list : list + [own]
-      // A spare node that knows only itself would elect itself.
-      let elects: Bool = setup.membersElect && list.count > 1
+    ledger.members = .unknown
+    func add(_ name: String) {
       let text = """
         port 6379
         dir /data
-        tern-durability quorum
-        tern-members \(list.joined(separator: " "))
-        tern-member \(own)
-        tern-copies \(setup.copies)
-        tern-elections \(elects ? "members" : "sentinels")
-        tern-election-timeout \(setup.downAfter)
+        tern-join service
+        tern-size \(setup.members)
+        tern-replace-after 2000
+        tern-election-timeout \(setup.electsEarly ? setup.downAfter : 4 * setup.downAfter)
         tern-forward \(setup.forwards ? "yes" : "no")
         tern-lease \(setup.lease)
         tern-quorum-timeout \(setup.timeout)
@@ -82,7 +73,9 @@ extension World {
       if setup.isShortOfMemory { (node.memoryBytes, node.diesWithoutMemory) = (1, false) }
       processes.append(node)
     }
-    for i in 0..<setup.members { start("node-\(i)", names) }
+    for i in 0..<setup.members { add("node-\(i)") }
+    for i in 0..<setup.spares { add("spare-\(i)") }
+    foundCluster(of: nodes, size: setup.members)
     for i in 0..<setup.observers {
       var configuration = Configuration()
       configuration.replDisklessSyncDelay = 0
@@ -90,10 +83,22 @@ extension World {
       configuration.replicaof = ReplicationSource(.init(host: World.address(0), port: 6379))
       processes.append(SimulatedNode(self, host: processes.count, name: "observer-\(i)", configuration: configuration))
     }
-    // One knows the others, and one only itself: both configurations are possible.
-    for i in 0..<setup.spares { start("spare-\(i)", i == 0 ? names : []) }
     setup.addSentinels(to: self)
-    for process in processes { process.start() }
+    for process in processes where !process.isUp { process.start() }
+  }
+
+  private func foundCluster(of instances: [SimulatedNode], size: Int) {
+    guard let first: SimulatedNode = instances.first else { return }
+    let hosts: [Int] = instances.map(\.host)
+    discovery = { _ in hosts }
+    // The stand-bys start later, so that the first node is a voter.
+    for node in instances.prefix(size) { node.start() }
+    for _ in 0..<200 where workingLeader !== first || !first.remembers {
+      run(for: 100)
+      if let leader: SimulatedNode = workingLeader, leader !== first, let name: MemberName = first.memberName {
+        leader.take(["TERN", "HANDOVER", name])
+      }
+    }
   }
 }
 

@@ -40,8 +40,6 @@ package final class World {
   package internal(set) var injected: [Fault: Int] = [:]
   /// Until when nodes that have just changed their role are hit by faults.
   var ambushesEnd: Int64 = .min
-  /// An operator is about to add a member.
-  var isChangingMembers = false
   /// An external record of the actions of a quorum's members.
   package internal(set) var ledger = QuorumLedger()
   package private(set) var transcript: [String] = []
