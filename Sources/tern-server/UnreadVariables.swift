@@ -5,7 +5,7 @@ import TernNode
 /// container.
 enum UnreadVariables {
   private static let directives: KeyValuePairs<String, String> = [
-    "TERN_CLUSTER_JOIN": "tern-join", "TERN_JOIN": "tern-join", "TERN_CLUSTER_MEMBERS": "tern-members",
+    "TERN_CLUSTER_JOIN": "tern-join", "TERN_JOIN": "tern-join", "TERN_CLUSTER_MEMBERS": "tern-join",
     "TERN_DIRECTORY": "dir",
     "TERN_DIR": "dir", "TERN_PERSISTENCE": "appendonly", "TERN_BACKUP": "tern-backup-dir",
     "TERN_PASSWORD": "requirepass",

@@ -75,8 +75,6 @@ package struct Coordinator: Sendable {
   /// for slow links.
   var leaderSilenceTimeout: Int64 { baseLeaderSilenceTimeout + 2 * roundTrip }
   var state: MemberState { local.state }
-  /// Whether the members are found by discovery, rather than given as a fixed list.
-  var discovers: Bool { settings.instance.size > 0 }
   /// The longest normal interval between two steps, in milliseconds. A longer interval means that the process was
   /// paused.
   var gapMax: Int64 { max(250, baseLeaderSilenceTimeout / 4) }
@@ -92,8 +90,7 @@ package struct Coordinator: Sendable {
     own.state = local.state
     own.instance = settings.instance
     if !own.instance.votes { own.instance.size = 0 }
-    own.isChangingVoters =
-      discovers && state.role == .leader && state.voters.count.isMultiple(of: 2) && !local.mayChangeMembers
+    own.isChangingVoters = state.role == .leader && state.voters.count.isMultiple(of: 2) && !local.mayChangeMembers
     leavingSince = state.isLeaving ? leavingSince ?? now : nil
     own.uptime = now
     own.outlook = local.outlook
@@ -116,11 +113,11 @@ package struct Coordinator: Sendable {
     let formerWait: String? = wait
     wait = nil
     defer { if let wait, wait != formerWait { log(.warning, "No leader yet: \(wait)") } }
-    guard state.role != .mixed, !state.isStopping, !isHeldBack() else {
+    guard !state.isStopping, !isHeldBack() else {
       return endCampaign(failure: "this member cannot take part")
     }
     if adoptRoster() || vote() || promoteIfElected() || advanceCampaign() || followLeader() { return }
-    guard membersElect, own.campaign == nil else { return }
+    guard own.campaign == nil else { return }
     if state.role == .leader, !own.isOrphaned { return lead() }
     if state.role == .leader, regainQuorum() { return }
     if isBlank { considerFounding() } else if !considerRecovery() { considerCampaign() }
@@ -131,19 +128,6 @@ package struct Coordinator: Sendable {
     if own.campaign != nil { return 2 }
     let isUrgent: Bool = own.isOrphaned && wait == nil || table.isRetrying(now: now) || state.isLeaving
     return isUrgent ? 10 : min(100, max(10, leaderSilenceTimeout / 8))
-  }
-
-  /// Whether the members hold the elections themselves, rather than the sentinels.
-  ///
-  /// With a fixed list of members, the value is false while a voter takes no part in these elections or has stopped
-  /// using epochs (rule 11). With discovery it is always true, because the other members continue without such a voter.
-  package var membersElect: Bool {
-    if discovers { return true }
-    guard state.role != .mixed, !present.contains(where: { $0.status.state.role == .mixed && $0.status.instance.votes })
-    else {
-      return false
-    }
-    return !table.links.contains { $0.trouble?.isStranger == true && state.voters.contains($0.memberName) }
   }
 
   mutating func log(_ level: LogLevel, _ text: String) { actions.append(.log(level, text)) }

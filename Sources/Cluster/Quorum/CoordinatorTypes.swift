@@ -3,8 +3,6 @@ package import TernWire
 /// The configuration values that a `Coordinator` uses. Times are in milliseconds.
 package struct CoordinatorSettings: Sendable {
   package var instance: Instance
-  /// The members named by `tern-members`, for a cluster that uses a fixed list instead of discovery.
-  package var listed: [MemberName] = []
   /// `tern-election-timeout`: the milliseconds after which a leader that is silent or commits nothing is replaced. An
   /// allowance for slow links is added. If the value is nil, `PauseRecord` derives a timeout from the voters' recent
   /// pauses.

@@ -1,7 +1,7 @@
 internal import TernWire
 
-/// A member's name in its group: an id from its directory, or `host:port` as in `tern-members`, in lower case, with
-/// brackets around an IPv6 address.
+/// A member's name in its group: an id from its directory. A directory that release 0.7 has made for a fixed list of
+/// members has `host:port` as its id, in lower case, with brackets around an IPv6 address.
 package typealias MemberName = String
 
 /// Lists of members in messages and files of others.

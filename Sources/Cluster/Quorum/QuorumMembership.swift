@@ -1,4 +1,4 @@
-/// The members of a group, as in redis.conf or in the newest log entry that changes them (rule 9).
+/// The members of a group, as at its founding or in the newest log entry that changes them (rule 9).
 ///
 /// An entry counts as soon as it is appended, and differs from the one before by one member. So every majority before
 /// the change has a member in common with every majority after it.
@@ -21,6 +21,9 @@ package struct QuorumMembership: Hashable, Sendable {
     self.copies = min(max(copies, names.count / 2 + 1), max(names.count, 1))
   }
 
+  /// What a node has before it has learned any members.
+  package static let unknown: QuorumMembership = QuorumMembership(names: [], copies: 0)
+
   /// The members of a group that sentinels watch.
   package init(version: Version, sets: [[MemberName]]) {
     self.version = version
@@ -33,7 +36,7 @@ package struct QuorumMembership: Hashable, Sendable {
   package struct Version: Hashable, Sendable, Comparable, CustomStringConvertible {
     package var epoch: UInt64
     package var number: UInt64
-    /// The list of redis.conf.
+    /// No list yet, or the fixed list that release 0.7 had in redis.conf.
     package static let configured = Version(epoch: 0, number: 0)
 
     package init(epoch: UInt64, number: UInt64) {
@@ -62,14 +65,9 @@ package struct QuorumMembership: Hashable, Sendable {
   /// Whether both have the same quorums. The order of the names does not matter.
   package func counts(as other: QuorumMembership) -> Bool { copies == other.copies && Set(names) == Set(other.names) }
 
-  /// How many trusted answers certainly include every acknowledged write.
-  package var answersNeeded: Int { Self.answersNeeded(members: names.count, copies: copies, version: version) }
-
-  /// Returns the number of trusted answers that an election needs. After a change of the members it is at least a
-  /// majority, because only a majority shares a member with every majority before and after the change.
-  package static func answersNeeded(members: Int, copies: Int, version: Version = .configured) -> Int {
-    max(1, members - copies + 1, version > .configured ? members / 2 + 1 : 1)
-  }
+  /// The number of trusted answers that an election needs. Only a majority shares a member with every majority before
+  /// and after a change of the members.
+  package var answersNeeded: Int { names.count / 2 + 1 }
 
   // MARK: the entry in the log, and the field in RDB files
 

@@ -41,7 +41,7 @@ extension Configuration {
     settings.busyMilliseconds = busyReplyThreshold
     settings.millisecondsMax = ternScriptTimeLimit > 0 ? ternScriptTimeLimit : nil
     settings.blockingMillisecondsMax =
-      membersElect && hasFellowMembers && ternScriptTimeLimit == 0 ? clusterScriptMillisecondsMax : nil
+      hasFellowMembers && ternScriptTimeLimit == 0 ? clusterScriptMillisecondsMax : nil
     settings.bytesMax = ternScriptMemoryLimit
     settings.undoesOnError = ternScriptUndoOnError
     engine.scripting.settings = settings
@@ -79,14 +79,14 @@ extension Configuration {
     (instance.group, instance.host, instance.zone) = (
       ternCluster, announcedHost, availabilityZone
     )
-    instance.sentinelPort = cluster.map { $0.own.port + $0.portDistance } ?? 0
-    (instance.size, instance.priority) = (discovers ? membership.size : 0, replicaPriority)
+    instance.sentinelPort = cluster?.sentinelPort ?? 0
+    (instance.size, instance.priority) = (membership.size, replicaPriority)
     instance.votes = membership.votes
     instance.keepsSeat = membership.keepsSeat
     instance.keepsData = keepsData
     instance.copiesMin = minReplicasMaxLag > 0 ? minReplicasToWrite + 1 : 1
     var settings: CoordinatorSettings = CoordinatorSettings(instance)
-    (settings.listed, settings.login) = (ternMembers.names, memberLogin)
+    settings.login = memberLogin
     settings.busyMax = Int64(busyMillisecondsMax)
     settings.electionTimeout = membership.electionTimeout > 0 ? Int64(electionTimeout) : nil
     settings.lease = Int64(ternLease)
@@ -107,7 +107,7 @@ extension Configuration {
   var downstreamConfiguration: DownstreamConfiguration {
     var machine = DownstreamConfiguration()
     machine.disklessSync = replDisklessSync
-    machine.sharesUsers = discovers
+    machine.sharesUsers = isMember
     machine.disklessSyncDelayMilliseconds = Int64(replDisklessSyncDelay) * 1000
     machine.disklessSyncReplicasMax = replDisklessSyncMaxReplicas
     machine.concurrentFullSyncsMax = ternReplFullSyncsMax

@@ -12,7 +12,7 @@ extension Configuration {
   }
 
   /// The part that CONFIG SET can cause.
-  var replicationProblem: (name: String, reason: String)? { readOnlyProblem ?? quorumProblem ?? clusterProblem }
+  var replicationProblem: (name: String, reason: String)? { readOnlyProblem ?? membershipProblem ?? clusterProblem }
 
   /// The same for a sentinel, which only uses the settings of its port and its process.
   package var unkeptGuard: (name: String, reason: String)? { unkeptGuard(withCommands: []) }

@@ -133,7 +133,7 @@ package final class NodeCore {
     engine.delegate = self
     engine.table.isOpen = configuration.isEmbedded
     engine.effects.marksRemovals = true
-    if configuration.discovers { self.configuration.membership.newID = Self.memberID(using: &random) }
+    if configuration.isMember { self.configuration.membership.newID = Self.memberID(using: &random) }
     if let quorumMachine = self.configuration.quorumMachine {
       quorum = QuorumNode(quorumMachine, engine: engine, effects: effects)
     }

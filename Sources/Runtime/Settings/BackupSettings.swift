@@ -32,7 +32,7 @@ extension Configuration {
   package var readOnlyProblem: (name: String, reason: String)? {
     guard backup.restoresReadOnly else { return nil }
     if backup.restore.isEmpty { return ("tern-restore-read-only", "needs 'tern-restore'") }
-    guard ternDurability == .quorum || !ternCluster.isEmpty || replicaof.address != nil else { return nil }
-    return ("tern-restore-read-only", "such a node stands alone: leave out 'tern-join', 'tern-members' and 'replicaof'")
+    guard isMember || replicaof.address != nil else { return nil }
+    return ("tern-restore-read-only", "such a node stands alone: leave out 'tern-join' and 'replicaof'")
   }
 }

@@ -12,7 +12,7 @@ extension Configuration {
   }
 
   /// Whether the node joins a quorum when sentinels watch it.
-  package var joinsWatchedGroup: Bool { ternDurability == .auto && !isMember && !backup.restoresReadOnly }
+  package var joinsWatchedGroup: Bool { ternDurability == .auto && !backup.restoresReadOnly }
 
   /// Whether a replica may be promoted, and has exactly its primary's data.
   package var mayFollowAsMember: Bool { replicaPriority > 0 && replicaReadOnly && replicaIgnoreMaxmemory }
@@ -25,7 +25,7 @@ extension QuorumConfiguration {
 
   /// The settings of the member `own` of a watched group.
   package init(watched own: MemberName, _ configuration: Configuration) {
-    self.init(members: [], own: own)
+    self.init(own: own)
     adopt(configuration)
     graceMilliseconds = Self.watchedGraceMilliseconds
     isWatched = true

@@ -178,7 +178,7 @@ package struct Configuration: Sendable {
   // MARK: Tern's own
   /// `tern-join` implies a quorum.
   package var ternDurability: DurabilityMode {
-    get { discovers ? .quorum : statedDurability }
+    get { isMember ? .quorum : statedDurability }
     set { statedDurability = newValue }
   }
   var statedDurability: DurabilityMode = .auto
@@ -192,11 +192,8 @@ package struct Configuration: Sendable {
   package var ternReplBackpressure = 0
   /// The longest such wait, in milliseconds.
   package var ternReplBackpressureTimeout = 1000
-  package var ternMembers = MemberList()
   /// Empty: derived from the address and port that this node announces.
   package var ternMember = ""
-  /// Zero: the least safe number.
-  package var ternCopies = 0
   /// Milliseconds. The same applies to `ternLease`.
   package var ternQuorumTimeout = 5000
   package var ternLease = 200

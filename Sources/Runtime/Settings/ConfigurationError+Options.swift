@@ -18,9 +18,10 @@ extension ConfigurationError {
     return explained
   }
 
-  /// nil if the name is correct, or resembles no option.
+  /// nil if the name is correct, was removed, or resembles no option.
   private static func option(meantBy name: String) -> String? {
     guard Directive.named(name.utf8) == nil, !programOptions.contains(name) else { return nil }
+    guard RemovedDirectives.reason(forRefusing: name, arguments: []) == nil else { return nil }
     let names: [String] = Directive.table.map(\.name) + programOptions
     if names.contains("tern-\(name)") { return "tern-\(name)" }
     // A word with a single dash is quoted as a value.

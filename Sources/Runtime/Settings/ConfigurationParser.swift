@@ -109,6 +109,7 @@ package struct ConfigurationParser {
     }
     // Non-breaking spaces, as copied from a web page, look correct but are part of the word.
     guard !first.contains([0xC2, 0xA0]) else { throw .reason("Bad directive: the space in it is a no-break space") }
+    if let reason: String = RemovedDirectives.reason(forRefusing: name, arguments: arguments) { throw .reason(reason) }
     switch (name, arguments.count) {
     case (_, 1) where Directive.retired.contains(name): break
     case ("include", 1): try include(arguments[0], depth: depth)

@@ -57,7 +57,7 @@ package struct ConfigurationRewrite: Sendable {
 
   private static func isSaved(_ directive: Directive, of configuration: Configuration) -> Bool {
     // A member of a cluster learns from the others which node to follow when it starts.
-    if directive.name == "replicaof" { return configuration.ternCluster.isEmpty && !configuration.discovers }
+    if directive.name == "replicaof" { return !configuration.isMember }
     if directive.name == "maxmemory" { return configuration.maxmemory != nil }
     // Their defaults depend on tern-sentinel-down-after, and on the machine.
     return !["tern-lease", "io-threads"].contains(directive.name)

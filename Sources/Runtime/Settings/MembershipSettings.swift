@@ -1,17 +1,14 @@
 package import TernQuorum
+package import TernReplication
 package import TernWire
 
 /// The directives of a cluster that runs itself. Times are milliseconds.
 package struct MembershipSettings: Equatable, Sendable {
-  /// Who holds the elections of a quorum.
-  package enum Electors: String, CaseIterable, Sendable { case auto, members, sentinels }
-
   package var join: JoinList = JoinList()
   package var size: Int = 3
   package var votes: Bool = true
   package var keepsSeat: Bool = true
   package var replaceAfter: Int = 10_000
-  package var electors: Electors = .auto
   /// Zero: see `Configuration.electionTimeout`.
   package var electionTimeout: Int = 0
   package var forwards: Bool = true
@@ -63,26 +60,34 @@ package struct JoinList: SpecialSetting, Equatable {
 }
 
 extension Configuration {
-  /// Whether the node is part of a cluster, with or without a quorum.
-  package var isMember: Bool { ternDurability == .quorum || !ternCluster.isEmpty }
-
-  /// The members are found by `tern-join`, and known by their ids.
-  package var discovers: Bool { !membership.join.entries.isEmpty }
+  /// Whether the node is part of a cluster, whose members are found by `tern-join`, and known by their ids.
+  package var isMember: Bool { !membership.join.entries.isEmpty }
 
   /// Whether there are others from whom a member can get lost data.
-  package var hasFellowMembers: Bool {
-    ternDurability == .quorum && (discovers ? membership.size > 1 || !membership.votes : ternMembers.names.count > 1)
+  package var hasFellowMembers: Bool { isMember && (membership.size > 1 || !membership.votes) }
+
+  /// Acknowledged writes are on disk.
+  package var acknowledgesDisk: Bool { appendonly && appendfsync == .always }
+
+  /// The data survive a restart.
+  package var keepsData: Bool { appendonly || !savePoints.points.isEmpty }
+
+  package var quorumMachine: QuorumConfiguration? {
+    guard isMember, membershipProblem == nil else { return nil }
+    var machine = QuorumConfiguration(own: membership.newID)
+    machine.adopt(self)
+    return machine
   }
 
-  /// A node whose list has only itself may be waiting to be added to another group, so it does not elect itself without
-  /// `tern-cluster`.
-  package var membersElect: Bool {
-    guard ternDurability == .quorum, membership.electors != .sentinels else { return false }
-    return discovers || membership.electors == .members
-      || hasDefaultCopies && (ternMembers.names.count > 1 || !ternCluster.isEmpty)
+  /// The members of a directory that release 0.7 has made for a fixed list, which only the configuration contained.
+  ///
+  /// A part of that list could elect a leader that lacks writes. So this is empty unless a stated `tern-size` confirms
+  /// the number of entries. The two differ by one if the list had an even length.
+  package var formerMembers: [MemberName] {
+    let names: [MemberName] = membership.join.addresses(port: announcedPort).map(\.bracketed)
+    let isList: Bool = Set(names).count == names.count && names.count <= MemberNames.countMax
+    return isList && states("tern-size") && abs(names.count - membership.size) <= 1 ? names : []
   }
-
-  private var hasDefaultCopies: Bool { ternCopies == 0 || ternCopies == ternMembers.names.count / 2 + 1 }
 
   /// The setting, or else the limit for silent connections and for a leader without a quorum. Without the setting,
   /// the time after which a silent leader is replaced is derived by `PauseRecord`, and not from this value.
@@ -102,25 +107,21 @@ extension Configuration {
   }
 
   /// The host at which the others reach this node; nil: where its connections come from.
-  package var announcedHost: String? {
-    discovers
-      ? ServerAddress(ternMember.lowercased())?.host ?? replicaAnnounceIP
-      : ownMember.flatMap { ServerAddress($0)?.host }
-  }
+  package var announcedHost: String? { ServerAddress(ternMember.lowercased())?.host ?? replicaAnnounceIP }
 
   /// The words after AUTH for other members.
   package var memberLogin: [[UInt8]]? { linkPassword.map { (masteruser.map { [$0] } ?? []) + [$0] } }
 
-  var membershipProblem: (name: String, reason: String)? {
-    if membership.electors == .members, !hasDefaultCopies {
-      return ("tern-elections", "members can only elect with the default tern-copies")
+  /// Why the node cannot be a member with these settings; nil if it can, or is not meant to be one.
+  package var membershipProblem: (name: String, reason: String)? {
+    guard isMember else {
+      if !membership.votes { return ("tern-votes", "only an instance with 'tern-join' can do without a vote") }
+      guard ternDurability == .quorum else { return nil }
+      return ("tern-durability", "'quorum' needs 'tern-join'. Under Tern's sentinels, leave the line out")
     }
-    guard discovers else { return nil }
     if membership.size.isMultiple(of: 2) {
       return ("tern-size", "must be odd: \(membership.size) voters survive no more than one fewer")
     }
-    if ternCopies != 0 { return ("tern-copies", "with 'tern-join', a majority of the voters holds each write") }
-    if membership.electors == .sentinels { return ("tern-elections", "with 'tern-join', the members elect") }
     if !ternMember.isEmpty, ownMember == nil {
       return ("tern-member", "'\(ternMember)' is not an address: use host:port")
     }

@@ -1,4 +1,5 @@
 internal import TernEngine
+internal import TernNode
 
 #if Configuration
   public import Configuration
@@ -123,31 +124,39 @@ extension Node.Configuration.TLS {
 
 extension Node.Configuration.Cluster {
   fileprivate init?(_ values: inout SettingValues) throws(TernError) {
-    let (members, join): ([String]?, [String]?) = (values.list(.members), values.list(.join))
-    guard let names: [String] = join ?? members else {
+    try Self.refuseFixedList(in: &values)
+    guard let names: [String] = values.list(.join) else {
       values.noteDependents(of: .join)
       return nil
     }
-    if names.isEmpty {
-      throw values.error(join == nil ? .members : .join, "is empty. Name the instances, or remove it to run alone")
-    }
-    for key in [SettingKey.size, .replaceAfter] where join == nil && values.text(key) != nil {
-      values.warn(key, "has no effect on a fixed list of members")
-    }
-    self.init(
-      name: values.text(.name) ?? "mymaster", members: members ?? [], quorum: try values.number(.quorum),
-      own: values.text(.own),
-      sentinelPort: try values.port(.sentinelPort))
-    discovery = join.map { .names($0) }
+    if names.isEmpty { throw values.error(.join, "is empty. Name the instances, or remove it to run alone") }
+    self = .discovering(by: .names(names), name: values.text(.name) ?? "mymaster")
+    quorum = try values.number(.quorum)
+    own = values.text(.own)
+    sentinelPort = try values.port(.sentinelPort)
     zone = values.text(.zone)
     size = try values.number(.size) ?? size
     replaceAfter = try values.duration(.replaceAfter) ?? replaceAfter
     let answers: KeyValuePairs<String, Bool> = ["yes": true, "no": false, "true": true, "false": false]
     votes = try values.choice(.votes, answers) ?? votes
     forwardsWrites = try values.choice(.forward, answers) ?? forwardsWrites
-    durability = try values.choice(.durability, ["async": Node.Durability.async, "quorum": .quorum])
     downAfter = try values.duration(.downAfter) ?? downAfter
     givenElectionTimeout = try values.duration(.electionTimeout) ?? givenElectionTimeout
     failoverTimeout = try values.duration(.failoverTimeout) ?? failoverTimeout
+  }
+
+  private static func refuseFixedList(in values: inout SettingValues) throws(TernError) {
+    guard let members: [String] = values.list(.members) else { return }
+    guard !members.isEmpty else { throw values.error(.members, "was removed. Delete it") }
+    let advice: String =
+      """
+      was removed. On every member, keep the directory, and set these instead:
+
+          \(values.source.name(of: .join))=\(members.joined(separator: ","))
+          \(values.source.name(of: .size))=\(RemovedDirectives.size(forListOf: members.count))
+
+      \(RemovedDirectives.otherWays)
+      """
+    throw values.error(.members, advice)
   }
 }

@@ -9,6 +9,7 @@ package enum SettingKey: String, CaseIterable {
   case authority = "tls.authority"
   case clientCertificates = "tls.clientCertificates"
   case join = "cluster.join"
+  /// It was removed, and is read only to say what replaces it.
   case members = "cluster.members"
   case size = "cluster.size"
   case votes = "cluster.votes"
@@ -16,7 +17,6 @@ package enum SettingKey: String, CaseIterable {
   case name = "cluster.name"
   case own = "cluster.own"
   case forward = "cluster.forward"
-  case durability = "cluster.durability"
   case quorum = "cluster.quorum"
   case sentinelPort = "cluster.sentinelPort"
   case replaceAfter = "cluster.replaceAfterMilliseconds"
@@ -37,7 +37,6 @@ package enum SettingKey: String, CaseIterable {
   var isEssential: Bool {
     [
       .directory, .persistence, .backup, .restore, .restoreTo, .replicaOf, .password, .certificate, .authority, .join,
-      .members,
     ].contains(self)
   }
 
@@ -61,9 +60,8 @@ package enum SettingKey: String, CaseIterable {
     case .join:
       [
         "JOIN", "PEERS", "SEEDS", "CLUSTER_PEERS", "CLUSTER_SEEDS", "CLUSTER_NODES", "CLUSTER_HOSTS",
-        "CLUSTER_DISCOVERY",
+        "CLUSTER_DISCOVERY", "MEMBERS",
       ]
-    case .members: ["MEMBERS"]
     case .votes: ["VOTES", "CLUSTER_VOTER", "CLUSTER_VOTING"]
     case .zone: ["AVAILABILITY_ZONE"]
     case .own: ["MEMBER"]

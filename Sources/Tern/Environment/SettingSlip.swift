@@ -72,7 +72,7 @@ extension Node.Configuration {
     case .isSet(.password): return settings.requirepass != nil || !settings.users.isEmpty || !settings.aclfile.isEmpty
     case .isSet(.certificate): return tls != nil || given.contains("tls-cert-file")
     case .isSet(.authority): return given.contains("tls-ca-cert-file") || given.contains("tls-ca-cert-dir")
-    case .isSet(.join), .isSet(.members): return settings.isMember
+    case .isSet(.join): return settings.isMember
     case .isSet: return false
     case .hasDirective(let name): return given.contains(name)
     case .storageIsChosen:

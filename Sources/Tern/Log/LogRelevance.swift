@@ -27,7 +27,7 @@ package enum LogRelevance {
 
   /// Warnings that are steps of an election. `ClusterNarrator` reports its outcome.
   private static let steps: [String] = [
-    "No leader yet: ", ": no leader yet: ", " is elected for epoch ", "No longer the leader of epoch ",
+    "No leader yet: ", " is elected for epoch ", "No longer the leader of epoch ",
     "neither leads nor follows now",
     "Setting secondary replication ID",
   ]

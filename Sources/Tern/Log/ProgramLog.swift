@@ -57,11 +57,7 @@ final class ProgramLog: LogSink {
       if core.isReceivingSync { return .syncing(leader: leader) }
       return .waiting(reason: "this node is not connected to \(leader)" + (linkFailure.map { ". \($0)" } ?? ""))
     }
-    guard core.membersElect, let report: ClusterReport = core.clusterReport else {
-      let missing: Int =
-        core.isReplica ? 0 : core.configuration.ternMembers.names.count - 1 - core.replicaEndpoints.count
-      return .working(leader: leader, shortage: missing > 0 ? "Members that do not follow this node: \(missing)" : nil)
-    }
+    guard let report: ClusterReport = core.clusterReport else { return .working(leader: leader, shortage: nil) }
     guard report.members.contains(where: { $0.role == .leader && $0.isUp }) else {
       return .waiting(reason: core.clusterWait ?? "no leader reaches a majority of the voters")
     }

@@ -11,14 +11,14 @@ extension Node {
   public enum Durability: Hashable, Sendable {
     /// The call returns as soon as the write is applied. As with Redis, a failover can lose the write.
     case async
-    /// The call returns when a quorum of the members holds the write (`tern-durability quorum`), so that it survives
+    /// The call returns when a quorum of the members holds the write, so that it survives
     /// any failover. A single node refuses the call.
     case quorum
     /// The call returns when the write is on disk, in the append-only file of the node that applied it. In a cluster
     /// with a quorum, the quorum must hold the write as well. With `appendfsync everysec`, this takes up to two
     /// seconds. With `appendfsync no`, the call is refused.
     case disk
-    /// The node's own setting decides: ``quorum`` with `tern-durability quorum`, otherwise ``async``. Use it in code
+    /// The node's own setting decides: ``quorum`` if the node has a quorum, otherwise ``async``. Use it in code
     /// that runs on a single node as well as in a cluster.
     case configured
   }

@@ -7,7 +7,7 @@ extension Node {
   /// One instance of the cluster, as this node sees it.
   public struct Member: Hashable, Sendable {
     /// The member's id. It is stored in the member's directory, so the member's address may change. A copy of a running
-    /// member's directory gets a new id. With a fixed list of members, the id is the member's entry in that list.
+    /// member's directory gets a new id.
     public let id: String
     /// The member's latest known address, or nil if none is known.
     public let endpoint: Configuration.Endpoint?
@@ -131,11 +131,9 @@ extension Node.Health {
   }
 }
 
-/// Manual changes to the cluster. They are rarely needed with discovery, where the leader replaces missing voters
-/// itself.
+/// Manual changes to the cluster. They are rarely needed, since the leader replaces missing voters itself.
 extension Node {
-  /// Makes a follower a voter. With discovery, another voter becomes a stand-by if there would otherwise be too many
-  /// voters.
+  /// Makes a follower a voter. Another voter becomes a stand-by if there would otherwise be too many voters.
   ///
   /// - Parameter member: the follower's id, or its address as `host:port`.
   /// - Throws: ``TernError/Code/refused`` with the reason, or the errors of a command.

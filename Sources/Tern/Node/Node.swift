@@ -85,7 +85,7 @@ public final class Node: Service, Sendable {
     metrics = (configuration.metricsInterval, configuration.metricsLabel)
     host = NodeHost(configuration: settings, options: options)
     host.companions.findStore = configuration.storeFinder
-    host.effects.peers.finder = configuration.cluster?.discovery?.finder
+    host.effects.peers.finder = configuration.cluster?.discovery.finder
     ties = host.withCore { $0.currentTies() }
     ending = NodeEnding(host: host, ended: ended, waiters: waiters)
     commands = CommandRegistry(host: host, coder: coder, closures: closures)

@@ -9,7 +9,7 @@ public enum ReadConsistency: Hashable, Sendable {
   /// acknowledged yet. A follower asks the leader once per such interval, however many reads there are.
   case atMost(behind: Duration)
   /// A linearizable read. It includes every write that was acknowledged before the read began, and, with
-  /// `tern-durability quorum`, nothing that a failover can undo. A follower without a read lease asks the leader first.
+  /// a quorum, nothing that a failover can undo. A follower without a read lease asks the leader first.
   /// Without a quorum, a primary that has been replaced but does not know it yet can return outdated data.
   ///
   /// An error of a read closure also needs the leader's confirmation. Without a leader, the call throws

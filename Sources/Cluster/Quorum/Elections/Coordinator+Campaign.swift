@@ -149,7 +149,8 @@ extension Coordinator {
   /// election would fail, or nil if it could succeed.
   func objection(to membership: QuorumMembership, among voters: [PeerStatus]) -> String? {
     guard !membership.names.isEmpty else {
-      return "no instance knows the members of these data. Start once with the former tern-members, next to tern-join"
+      return "no instance knows the members of these data. If they had a fixed list, name all its entries in "
+        + "tern-join, and their number in tern-size"
     }
     let choice: Ballot.Choice = choose(membership, favourite: nil) { name in
       guard let voter: PeerStatus = voters.first(where: { $0.state.name == name }) else {
@@ -255,7 +256,7 @@ extension Coordinator {
     let isFounding: Bool = !campaign.founders.isEmpty
     func reply(of name: MemberName) -> Ballot.Reply? {
       guard let voter: PeerStatus = status(of: name) else { return nil }
-      guard !voter.state.isStopping, voter.state.role != .mixed else { return nil }
+      guard !voter.state.isStopping else { return nil }
       guard let vote: Vote = voter.vote, vote.epoch == campaign.epoch else {
         let declinesFounding: Bool = isFounding && voter.view == 0
         let mayStillVote: Bool = voter.state.promise < campaign.epoch && !declinesFounding
@@ -295,9 +296,6 @@ extension Coordinator {
   }
 
   /// Runs `Election` on the replies of the members.
-  ///
-  /// The election always requires a majority, even if fewer answers would include every acknowledged write, because
-  /// nothing else prevents two candidates from winning the same epoch.
   private func choose(
     _ membership: QuorumMembership, favourite: MemberName?, replyOf reply: (MemberName) -> Ballot.Reply?
   ) -> Ballot.Choice {
@@ -313,10 +311,9 @@ extension Coordinator {
           isPrimary: name == favourite,
           reply: status?.instance.votes == false ? .refused("it has tern-votes no") : reply(name))
       }
-      // Passing any version later than `.configured` makes `Election` require a majority.
       return Ballot.choose(
-        candidates, members: membership.names.count, copies: membership.copies, version: .init(epoch: 1, number: 0),
-        keepsPrimary: true, latestEpoch: statuses.map(\.state.report.position.historyEpoch).max() ?? 0)
+        candidates, members: membership.names.count, copies: membership.copies, keepsPrimary: true,
+        latestEpoch: statuses.map(\.state.report.position.historyEpoch).max() ?? 0, plants: settings.plants)
     }
     let choice: Ballot.Choice = choose(among: membership)
     guard case .winner(let name, let answer, .quorum, let isComplete) = choice else { return choice }

@@ -46,7 +46,7 @@ struct Founding: Sendable {
 /// What a founder brings to the first election, from worst to best.
 private enum FoundingData: Comparable {
   case empty
-  /// Keys from a backup. With a fixed list of members, every founder that has keys gets this rank.
+  /// Keys from a backup.
   case restored
   /// Keys from a time as a single node. They are at least as recent as those that others have restored from its backup.
   case writtenAlone
@@ -57,8 +57,8 @@ extension Coordinator {
   /// this time, and may reveal more instances.
   private static let settlingMilliseconds: Int64 = 1000
 
-  /// Whether this instance uses discovery, and neither it nor any peer that answers has ever had a leader's data.
-  var isBlank: Bool { discovers && statuses.allSatisfy(\.state.isBlank) }
+  /// Whether neither this instance nor any peer that answers has ever had a leader's data.
+  var isBlank: Bool { statuses.allSatisfy(\.state.isBlank) }
 
   /// Updates `founding` with the clusters, outsiders and refusals found at the addresses that discovery has returned.
   mutating func noteNamed() {
@@ -95,8 +95,7 @@ extension Coordinator {
   ///
   /// - Parameter isReturning: Whether the peer is looking for a member that used to be at this instance's address.
   mutating func refusal(of status: PeerStatus, from address: ServerAddress, isReturning: Bool) -> String? {
-    let isLookingForCluster: Bool = discovers && state.isBlank
-    guard isLookingForCluster, !status.state.isBlank else { return nil }
+    guard state.isBlank, !status.state.isBlank else { return nil }
     if mayJoin(status) || table.discovered?.contains(address) == true { return nil }
     guard table.isSettled else { return "LOADING this instance is looking for its cluster" }
     if table.isSought(by: status) {
@@ -156,7 +155,7 @@ extension Coordinator {
   func lacksFoundingData(_ voter: PeerStatus) -> Bool {
     func data(of status: PeerStatus) -> FoundingData {
       guard status.state.report.keys > 0 else { return .empty }
-      return discovers && status.outlook.outsideDigest != nil ? .writtenAlone : .restored
+      return status.outlook.outsideDigest != nil ? .writtenAlone : .restored
     }
     return statuses.allSatisfy(\.state.isBlank) && eligible.contains { data(of: $0) > data(of: voter) }
   }
@@ -190,7 +189,7 @@ extension Coordinator {
     }
     if let busy = table.links.first(where: { $0.trouble == .busy }) { return "\(busy.address) is loading data" }
     if let listed: Peer = present.first(where: { $0.status.instance.size == 0 && $0.status.instance.votes }) {
-      return "\(listed.address) has a fixed list of members"
+      return "\(listed.address) runs an earlier release with a fixed list of members"
     }
     guard own.instance.votes else {
       return "this instance has tern-votes no, and waits for others to found the cluster" + absencesNote

@@ -13,8 +13,7 @@ extension Coordinator {
   /// Whether this instance sees the conditions for a recovery: no voting instance has persistence or is a working
   /// leader, and so many voters are gone for good that no election can succeed.
   var isStranded: Bool {
-    let votesWithDiscovery: Bool = discovers && own.instance.votes
-    guard votesWithDiscovery, !settings.instance.keepsData else { return false }
+    guard own.instance.votes, !settings.instance.keepsData else { return false }
     guard let discovered: [ServerAddress] = table.discovered else { return false }
     let isRuledOut: Bool = eligible.contains { status in
       let isWorkingLeader: Bool = status.state.role == .leader && status.state.isWorking

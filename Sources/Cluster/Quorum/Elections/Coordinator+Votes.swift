@@ -7,11 +7,11 @@
 // All state is part of the `Coordinator`, which the node's lock guards.
 
 extension Coordinator {
-  /// The membership reported by the instance with the newest data (rule 9). If the instances have only configured
-  /// lists of members, and the lists differ, the longest list is used.
+  /// The membership reported by the instance with the newest data (rule 9). If the instances come from a fixed list
+  /// of members, and their lists differ, the longest list is used.
   var newestMembership: QuorumMembership {
     let states: [MemberState] = statuses.map(\.state).filter { !$0.voters.isEmpty }
-    // A learner's configured list is ignored, because it need not describe the group that the learner follows.
+    // A learner's former list is ignored, because it need not describe the group that the learner follows.
     let informed: [MemberState] = states.filter { !$0.isLearner || $0.report.membership.version > .configured }
     let newest: FenceAnswer? = informed.map(\.report).max {
       ($0.position.historyEpoch, $0.membership.version, $0.membership.names.count)

@@ -5,9 +5,9 @@
 /// data. An answer is *trusted* if the member certainly still has everything that it has acknowledged. A member that is
 /// empty or has lost part of its files *owes* the position that its files may have reached.
 ///
-/// Normally, trusted answers from at least `members − copies + 1` members are needed. Such a set shares a member with
-/// every set that may have acknowledged a write, so the answer with the greatest (history epoch, offset) includes every
-/// acknowledged write. Ties go to the lower priority number, and then to the smaller run id.
+/// Normally, trusted answers from a majority of the members are needed. A majority shares a member with every set that
+/// may have acknowledged a write, so the answer with the greatest (history epoch, offset) includes every acknowledged
+/// write. Ties go to the lower priority number, and then to the smaller run id.
 ///
 /// If every member has answered but too few answers are trusted, the greatest of all answers wins, and writes that were
 /// never synced to disk may be lost. In this fallback, a member that owes a position counts only if the winner has all
@@ -77,19 +77,15 @@ package enum Election<ID: Hashable & Sendable> {
   /// - Parameters:
   ///   - members: The number of members in the group.
   ///   - copies: The number of members that must hold a write before it is acknowledged.
-  ///   - version: The version of the membership from which `members` and `copies` are taken.
   ///   - isRequested: Whether an operator has asked for a different primary.
   ///   - isForced: Whether any answer is good enough, as with `SENTINEL FAILOVER … FORCE`.
   ///   - keepsPrimary: Whether the current primary wins among members with equal data.
   ///   - latestEpoch: The epoch of the latest leader that the caller knows of.
   package static func choose(
-    _ all: [Candidate], members: Int, copies: Int, version: QuorumMembership.Version = .configured,
-    isRequested: Bool = false, isForced: Bool = false, keepsPrimary: Bool = false, latestEpoch: UInt64 = 0,
-    plants: QuorumPlants = []
+    _ all: [Candidate], members: Int, copies: Int, isRequested: Bool = false, isForced: Bool = false,
+    keepsPrimary: Bool = false, latestEpoch: UInt64 = 0, plants: QuorumPlants = []
   ) -> Choice {
-    let needed: Int =
-      QuorumMembership.answersNeeded(members: members, copies: copies, version: version)
-      - (plants.has(.choosesFromMinority) ? 1 : 0)
+    let needed: Int = members / 2 + 1 - (plants.has(.choosesFromMinority) ? 1 : 0)
     let candidates: [Candidate] = withoutForeignData(all, members: members)
     let answered: [Candidate] = candidates.filter { $0.answer != nil }
     let trusted: [Candidate] = answered.filter { $0.answer?.isTrusted == true || plants.has(.choosesUntrusted) }

@@ -12,7 +12,7 @@ struct RivalFounders: Sendable {
     let keyCount: Int64
     /// `Outlook.outsideDigest`
     private let digest: UInt64?
-    /// The identity of the holder's cluster of one, or else its `Outlook.outsideHistory`.
+    /// The identity of the holder's cluster of one.
     private let history: String?
 
     /// Returns nil unless the instance is a holder.
@@ -23,7 +23,7 @@ struct RivalFounders: Sendable {
       self.address = address
       keyCount = status.state.report.keys
       digest = status.outlook.outsideDigest
-      history = status.state.report.cluster ?? status.outlook.outsideHistory
+      history = status.state.report.cluster
     }
 
     fileprivate func differs(from other: Holder) -> Bool {
@@ -101,6 +101,6 @@ extension PeerStatus {
     return !state.isBlank && isOnlyVoter && instance.size > 1 && !wasRecovered
   }
 
-  /// The instance shares no data with another instance yet, and follows no server outside of epochs.
-  var isUnattached: Bool { state.role != .mixed && (state.isBlank || isGrowingFromOne) }
+  /// The instance shares no data with another instance yet.
+  var isUnattached: Bool { state.isBlank || isGrowingFromOne }
 }

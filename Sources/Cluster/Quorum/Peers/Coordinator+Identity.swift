@@ -10,7 +10,7 @@ extension Coordinator {
   mutating func sortPeers() {
     present = []
     table.foreigners = []
-    if discovers, state.isBlank { noteNamed() }
+    if state.isBlank { noteNamed() }
     for link in table.links where isAlive(link) {
       guard let status = link.status, status.run != own.run else { continue }
       if let difference = difference(from: status) {
@@ -36,13 +36,12 @@ extension Coordinator {
     }
   }
 
-  /// Why the instance belongs to another cluster. With a fixed list the names decide, unless both have committed data.
+  /// Why the instance belongs to another cluster.
   func difference(from status: PeerStatus) -> String? {
     guard status.instance.group == settings.instance.group else {
       return "is in the cluster '\(printable(status.instance.group.utf8))'"
     }
-    let haveCommits: Bool = state.report.knowsCommit && status.state.report.knowsCommit
-    guard discovers || haveCommits, !status.state.isBlank else { return nil }
+    guard !status.state.isBlank else { return nil }
     guard !state.isBlank else { return mayJoin(status) ? nil : "is in a cluster that tern-join does not name" }
     if let ours = state.report.cluster, let theirs = status.state.report.cluster {
       return ours == theirs ? nil : "has the data of another cluster (\(theirs), here \(ours))"
@@ -66,10 +65,8 @@ extension Coordinator {
       present.removeAll { $0.name == twin.name }
       guard twin.status.isOlder(than: own) else { return false }
       wait = "\(twin.address) is the member \(state.name), too, and has run for longer"
-      if discovers {
-        log(.warning, "This directory is a copy of that of \(twin.address). This instance takes a new id.")
-        actions.append(.rename)
-      }
+      log(.warning, "This directory is a copy of that of \(twin.address). This instance takes a new id.")
+      actions.append(.rename)
       return true
     }
     // That may be the previous run of this instance, which the others have not missed yet.
@@ -78,7 +75,7 @@ extension Coordinator {
       return true
     }
     let clusters: Set<String> = Set(present.compactMap(\.status.state.report.cluster))
-    guard discovers, state.isBlank, clusters.count > 1 else { return false }
+    guard state.isBlank, clusters.count > 1 else { return false }
     let memberships: [String] = present.compactMap { peer in
       peer.status.state.report.cluster.map { "\(peer.address) is in \($0)" }
     }
@@ -124,7 +121,7 @@ extension Coordinator {
     if let link = table.links.filter({ $0.status?.state.name == name }).max(by: { $0.repliedAt < $1.repliedAt }) {
       return (link.address, link.status)
     }
-    return discovers ? nil : ServerAddress(name).map { ($0, nil) }
+    return nil
   }
 }
 

@@ -40,7 +40,7 @@ extension Coordinator {
       return endTrial(at, problem: rejection ?? (isRefused ? "the port is closed" : "it breaks off"))
     }
     guard let at = table.index(of: link) else { return }
-    if let rejection, discovers { return drop(at, .stranger(rejection), retryIn: 1000, closes: false) }
+    if let rejection { return drop(at, .stranger(rejection), retryIn: 1000, closes: false) }
     defer { table.links[at].isRefused = isRefused }
     let failures: Int = table.links[at].failures + 1
     // A process that is ending may still accept a connection.
@@ -162,18 +162,11 @@ extension Coordinator {
 
   /// Collects the addresses, connects to them, and determines who is present.
   mutating func findPeers() {
-    if !discovers { table.discovered = [] }
-    if discovers, let latest = table.discoveredAt, now - latest >= (state.isWorking ? 3000 : 300) {
+    if let latest = table.discoveredAt, now - latest >= (state.isWorking ? 3000 : 300) {
       table.discoveredAt = nil
       actions.append(.discover)
     }
-    // In a fixed list, the names are addresses.
-    // The only voter of its data asks the configured members first, since its directory may be another cluster's.
-    let mayBeMisplaced: Bool = state.voters.count == 1 && !placement.hasServed
-    let asksList: Bool = state.report.membership.version == .configured || mayBeMisplaced
-    let listed: [MemberName] = discovers ? [] : (asksList ? settings.listed : []) + state.voters
-    var named: [ServerAddress] =
-      (table.discovered ?? []) + listed.filter { $0 != state.name }.compactMap { ServerAddress($0) }
+    var named: [ServerAddress] = table.discovered ?? []
     let reached: [String] = present.map(\.status.run) + [own.run]
     for peer in present { named += peer.status.reachablePeers.filter { !reached.contains($0.run) }.map(\.address) }
     for address in named { table.name(address, now: now) }
@@ -183,10 +176,8 @@ extension Coordinator {
     table.roundTrip = settings.plants.has(.ignoresDelays) ? 0 : voters.map(\.roundTrips.milliseconds).max() ?? 0
   }
 
-  /// The links to the addresses that discovery or the fixed list names.
-  var namedLinks: [PeerLink] {
-    discovers ? table.links.filter { table.discovered?.contains($0.address) == true } : table.links
-  }
+  /// The links to the addresses that discovery names.
+  var namedLinks: [PeerLink] { table.links.filter { table.discovered?.contains($0.address) == true } }
 
   private mutating func maintain(_ at: Int) {
     table.links[at].roundTrips.note(askedAt: table.links[at].askedAt, now: clock.now)

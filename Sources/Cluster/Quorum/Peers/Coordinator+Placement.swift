@@ -19,7 +19,7 @@ extension Coordinator {
     } else if !placement.isConfirmed {
       let loading: ServerAddress? = namedLinks.first { $0.trouble == .busy }?.address
       placement.review(
-        own: ownCamp, others: otherCamps, size: configuredSize, isSettled: table.isSettled, loading: loading)
+        own: ownCamp, others: otherCamps, size: settings.instance.size, isSettled: table.isSettled, loading: loading)
     }
     own.isMisplaced = placement.alarm != nil
     if formerAlarm == nil, let alarm { log(.warning, "ALARM: \(alarm)") }
@@ -41,8 +41,6 @@ extension Coordinator {
     rivalFounders.review(own: RivalFounders.Holder(own, at: ownAddress), peers: peers)
   }
 
-  private var configuredSize: Int { discovers ? settings.instance.size : settings.listed.count }
-
   private var ownCamp: Placement.Camp {
     let fellows: [Peer] = present.filter { !$0.status.state.isBlank && $0.name != state.name }
     return Placement.Camp(
@@ -50,7 +48,7 @@ extension Coordinator {
       voters: state.voters.count, isWorking: state.isWorking)
   }
 
-  /// Only the addresses that discovery or the list names count, and no instance that has given way already.
+  /// Only the addresses that discovery names count, and no instance that has given way already.
   private var otherCamps: [Placement.Camp] {
     let ownAddresses: [ServerAddress] = [ownAddress] + table.links.filter { $0.status?.run == own.run }.map(\.address)
     var camps: [Placement.Camp] = []

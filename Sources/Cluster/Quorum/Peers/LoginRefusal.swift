@@ -36,15 +36,3 @@ enum LoginRefusal: CaseIterable {
     }
   }
 }
-
-extension Coordinator {
-  /// The refused login that keeps the members of a fixed list from electing.
-  /// `wait` cannot report it, since that is only updated while the members elect.
-  package var loginObstacle: String? {
-    guard !membersElect else { return nil }
-    for link in table.links {
-      if let refusal = LoginRefusal(of: link) { return "\(link.address) refuses this instance: \(refusal.reason)" }
-    }
-    return nil
-  }
-}

@@ -36,7 +36,6 @@ extension PeerStatus {
     if let commands = outlook.commands { words.append("commands=" + commands) }
     if let obstacles = outlook.obstacles { words.append("obstacles=" + obstacles) }
     if let digest = outlook.outsideDigest { words.append("outside=\(digest)") }
-    if let history = outlook.outsideHistory { words.append("outside-history=\(history)") }
     if let lockout { words.append("lockout=\(lockout.runs.joined(separator: ",")) \(lockout.reason)") }
     if let campaign { words += ["campaign=\(campaign.epoch)", "founders=" + campaign.founders.joined(separator: ",")] }
     if let winner = campaign?.winner { words.append("winner=\(winner)") }
@@ -116,7 +115,6 @@ extension PeerStatus {
     outlook.commands = text("commands")
     outlook.obstacles = text("obstacles")
     outlook.outsideDigest = fields["outside"].flatMap { UInt64($0) }
-    outlook.outsideHistory = text("outside-history")
     isNewcomer = flags.contains("newcomer")
     outlook.hasMirror = flags.contains("mirroring")
     outlook.isTargetUnsharded = flags.contains("unsharded")

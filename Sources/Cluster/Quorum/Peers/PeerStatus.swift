@@ -10,7 +10,7 @@ package struct Instance: Hashable, Sendable {
   /// 0 without a sentinel.
   package var sentinelPort: Int = 0
   package var zone: String = ""
-  /// `tern-size`; 0 with a fixed list. It is also 0 in the status of an instance that does not vote.
+  /// `tern-size`. It is 0 in the status of an instance that does not vote, or that has the fixed list of release 0.7.
   package var size: Int = 0
   /// `tern-votes`
   package var votes: Bool = true
@@ -28,7 +28,7 @@ package struct Instance: Hashable, Sendable {
 
 /// A node's part in the quorum.
 package struct MemberState: Hashable, Sendable {
-  package enum Role: String, Sendable { case idle, follower, leader, mixed }
+  package enum Role: String, Sendable { case idle, follower, leader }
 
   package var name: MemberName
   package var role: Role = .idle
@@ -95,9 +95,6 @@ package struct Outlook: Hashable, Sendable {
   package var lacksProgram: Bool = false
   /// A digest of the keys with which it has started, if these belonged to no cluster.
   package var outsideDigest: UInt64?
-  /// With a fixed list, the replication id of those keys. A former primary and its replicas share that id, so the
-  /// longest of their logs includes the others.
-  package var outsideHistory: String?
 
   package init() {}
 

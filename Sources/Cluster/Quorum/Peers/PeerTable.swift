@@ -62,9 +62,6 @@ struct PeerLink: Sendable {
   /// The status has changed since it was last sent.
   var isOwedNews: Bool = false
 
-  /// The address as an entry of `tern-members`.
-  var memberName: MemberName { address.bracketed }
-
   mutating func noteReply(now: Int64) {
     repliedAt = now
     awaitedSince = nil

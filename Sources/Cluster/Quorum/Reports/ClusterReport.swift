@@ -35,7 +35,7 @@ package struct ClusterReport: Hashable, Sendable {
   }
 
   package var members: [Member] = []
-  /// `tern-size`; 0 with a fixed list.
+  /// `tern-size`
   var size: Int = 0
   var verdict: Verdict = .up(tolerance: 0)
   /// How many more voters may fail before writes stop, whatever the `hazard`.

@@ -6,7 +6,7 @@ extension Coordinator {
   static let seatedNonvoterText: String = "has tern-votes no, but still has a seat. Start an instance that can take it"
 
   package var report: ClusterReport {
-    var report: ClusterReport = ClusterReport(size: discovers ? size : 0)
+    var report: ClusterReport = ClusterReport(size: size)
     let (voters, leading): ([MemberName], PeerStatus?) = (newestMembership.names, leading)
     var sound: [PeerStatus] = []
     for name in everyone {
@@ -47,10 +47,9 @@ extension Coordinator {
       // The first commit of a new leader can overtake its status.
       report.verdict = .unknown("a majority follows a leader that has not reported a commit yet")
     } else {
-      let reason: String? = wait ?? loginObstacle
       report.verdict =
         isCertainlyLeaderless
-        ? .leaderless(reason ?? "no leader has a majority") : .unknown(reason ?? "it reaches no leader")
+        ? .leaderless(wait ?? "no leader has a majority") : .unknown(wait ?? "it reaches no leader")
     }
     report.notes = cuts + rivals + failoverNotes + notes
     return report
@@ -80,9 +79,6 @@ extension Coordinator {
       return defect
     }
     if state.isLeaving { return "is stopping" }
-    if discovers, state.role == .mixed {
-      return "has left the cluster by REPLICAOF. Restart it, after you have copied the keys that only it has"
-    }
     if !other.instance.votes { return newestMembership.names.contains(state.name) ? Self.seatedNonvoterText : nil }
     guard state.isWorking, !state.isLearner, !state.report.isTrusted else { return nil }
     return "is catching up. Do not stop another voter before it has"
@@ -126,7 +122,7 @@ extension Coordinator {
       guard isAlive(link), let status = link.status, status.instance.group == settings.instance.group else {
         return nil
       }
-      let advice: String = status.isMisplaced || !discovers ? "Check its directory" : "Check tern-join"
+      let advice: String = status.isMisplaced ? "Check its directory" : "Check tern-join"
       return difference(from: status).map { "\(link.address) \($0). \(advice)." }
     }
   }
@@ -162,11 +158,6 @@ extension Coordinator {
 
   private var notes: [String] {
     var notes: [String] = []
-    if loginObstacle != nil {
-      notes.append("The members hold no elections of their own until they accept each other's passwords.")
-    } else if !membersElect {
-      notes.append("The sentinels hold the elections: a member is of an earlier release, or was redirected by hand.")
-    }
     if canRegainQuorum { notes.append("Writes go on as soon as one more instance runs, even with an empty directory.") }
     if Set(eligible.map(\.instance.size)).count > 1 {
       notes.append("The instances differ in tern-size. The largest counts.")

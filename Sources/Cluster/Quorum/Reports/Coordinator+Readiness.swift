@@ -131,7 +131,7 @@ extension Coordinator {
       other.instance.size > 0 && !voters.contains(other.state.name) && !other.state.isLeaving && !other.state.isImpaired
         && leading?.barred.contains(other.run) != true
     }
-    let grows: Bool = discovers && SeatPlan.grows(from: voters.count, to: size, standbys: standbys)
+    let grows: Bool = SeatPlan.grows(from: voters.count, to: size, standbys: standbys)
     return grows ? "the cluster has \(voters.count) of \(size) voters, and is adding more" : nil
   }
 
@@ -140,8 +140,7 @@ extension Coordinator {
     guard wait != nil, leader == nil, table.discoveryProblem == nil, rivals.isEmpty else { return false }
     let absent: [PeerLink] = namedLinks.filter { !isAlive($0) }
     // A voter that this instance has lost must have left discovery, as a deleted pod does.
-    guard absent.allSatisfy({ !monitor.hasHadLeader && ($0.trouble == .gone || !discovers && $0.trouble == .silent) })
-    else { return false }
+    guard absent.allSatisfy({ !monitor.hasHadLeader && $0.trouble == .gone }) else { return false }
     if !absent.isEmpty || eligible.count < size { return true }
     // Newcomers have replaced the voters that this instance has lost, so no further start is due.
     if monitor.hasHadLeader, eligible.contains(where: \.isNewcomer) { return false }

@@ -12,7 +12,7 @@ extension Coordinator {
 
   var groupView: GroupView {
     var view: GroupView = GroupView()
-    view.membersElect = membersElect
+    view.membersElect = true
     view.own = ownAddress
     if let leading {
       (view.leader, view.epoch) = (addressAndStatus(of: leading.state.name)?.address, leading.state.epoch)

@@ -70,7 +70,7 @@ extension Coordinator {
   }
 
   var canRegainQuorum: Bool {
-    discovers && state.role == .leader && local.mayChangeMembers && state.voters.count < size
+    state.role == .leader && local.mayChangeMembers && state.voters.count < size
       && state.voters.count { status(of: $0) != nil } * 2 == state.voters.count
   }
 
@@ -107,9 +107,8 @@ extension Coordinator {
 
   /// Whether an instance that was asked to stop should wait until others have taken its leadership or its seat.
   package var awaitsRelief: Bool {
-    guard membersElect else { return false }
     if own.campaign != nil || state.role == .leader && !successors.isEmpty { return true }
-    guard discovers, state.voters.contains(state.name) else { return false }
+    guard state.voters.contains(state.name) else { return false }
     if owesNotice || awaitsLeader || awaitsVacancy || voterToRestore != nil { return true }
     // A member that ends while it stores an epoch cannot record its clean end.
     if state.stored < max(state.promise, candidacy.preparedEpoch), state.defect == nil { return true }

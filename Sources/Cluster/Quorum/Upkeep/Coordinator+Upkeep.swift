@@ -41,10 +41,8 @@ extension Coordinator {
       return beginCampaign(favourite: successor)
     }
     guard local.mayChangeMembers else { return }
-    // Instances with discovery have no list of their own.
-    if state.report.membership.version.number == 0, statuses.contains(where: { $0.instance.size > 0 }) {
-      return change(.recordMembers(restoring: nil))
-    }
+    // Instances that join later learn the members only from the log.
+    if state.report.membership.version.number == 0 { return change(.recordMembers(restoring: nil)) }
     if let barred = state.voters.first(where: { $0 != state.name && isBarred($0) }) {
       return change(.change(.remove(barred)))
     }
@@ -53,7 +51,7 @@ extension Coordinator {
       guard upkeep.closeness[name]?.isClose == true, let other = status(of: name)?.state else { return false }
       return other.isLearner || !other.report.isTrusted && state.voters.count > size
     }
-    guard discovers, isSettled else { return }
+    guard isSettled else { return }
     guard let next = plan.next else { return reviewVacancy() }
     guard next == .remove(state.name) else { return change(.change(next)) }
     if let successor = successors.first { beginCampaign(favourite: successor) }
@@ -65,7 +63,7 @@ extension Coordinator {
   private var movesSeatsFirst: Bool {
     let stayingVoters: Int = state.voters.count { status(of: $0)?.state.isLeaving == false }
     let hasOtherLeavers: Bool = state.voters.contains { $0 != state.name && status(of: $0)?.state.isLeaving == true }
-    guard discovers, hasOtherLeavers, stayingVoters * 2 <= state.voters.count else { return false }
+    guard hasOtherLeavers, stayingVoters * 2 <= state.voters.count else { return false }
     guard let next: QuorumMembership.Change = plan.next else { return false }
     return next != .remove(state.name)
   }
@@ -171,7 +169,6 @@ extension Coordinator {
 
   /// Begins a planned change of the leader, which ends with `.handedOver`. Returns the reason if it cannot begin.
   package mutating func handOver(to name: MemberName?) -> String? {
-    guard membersElect else { return "the sentinels hold the elections of this cluster: use SENTINEL FAILOVER" }
     guard own.campaign == nil, state.isWorking else { return "an election is under way" }
     if let refusal: String = name.flatMap(refusal(toSeat:)) { return refusal }
     guard let successor = successors.first(where: { $0 == name ?? $0 }) else {

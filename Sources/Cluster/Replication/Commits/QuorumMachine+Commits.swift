@@ -80,7 +80,7 @@ extension QuorumMachine {
   mutating func commit() -> [QuorumAction] {
     guard case .leading(_, let markerEnd?) = role else { return [] }
     func held(by name: MemberName) -> Int64 { leadership.progress[name]?.acknowledged ?? 0 }
-    let counted: QuorumMembership = plants.has(.countsByOldMembership) ? QuorumMembership(configuration) : membership
+    let counted: QuorumMembership = plants.has(.countsByOldMembership) ? promise.roster ?? membership : membership
     guard var stored: Int64 = quorumValue(in: counted, own: acknowledgedEnd, others: held) else { return [] }
     // An election relies on the answer of a watched primary alone, so it must be one of the copies (rule 25).
     if configuration.isWatched, !plants.has(.commitsWithoutPrimary) { stored = min(stored, acknowledgedEnd) }

@@ -29,19 +29,6 @@ extension QuorumMachine {
     if let changeEnd = leadership.changeEnd, changeEnd > committed {
       return .failure(.init("ERR the previous change (\(membership.version)) is not acknowledged by a quorum yet"))
     }
-    // Members that have not received the change still hold elections with the number of copies from redis.conf. The
-    // answers that suffice for such an election must overlap every majority, or the election could miss a write that
-    // was committed after the change.
-    let answersNeeded: Int = membership.names.count - membership.copies + 1
-    if membership.version == .configured, answersNeeded <= membership.names.count / 2 {
-      return .failure(
-        .init(
-          """
-          ERR members cannot be changed while \(membership.copies) copies of \(membership.names.count) are \
-          configured; an odd number with a majority can
-          """
-        ))
-    }
     var names: [MemberName] = membership.names
     switch change {
     case .add(let name):
@@ -50,13 +37,8 @@ extension QuorumMachine {
         return .failure(.init("ERR more than \(MemberNames.countMax) members"))
       }
       guard followsClosely(name, from: markerEnd, now: now) else {
-        let advice: String =
-          """
-          If sentinels hold the elections, send it TERN FENCE \(epoch) and TERN FOLLOW \(epoch) HOST PORT (of this \
-          leader)
-          """
         return .failure(
-          .init("ERR \(name) does not follow this leader closely: start it, and wait until it has the data. \(advice)"))
+          .init("ERR \(name) does not follow this leader closely: start it, and wait until it has the data"))
       }
       names.append(name)
     case .remove(let name):
@@ -66,11 +48,9 @@ extension QuorumMachine {
       }
       names.removeAll { $0 == name }
     }
-    // If more copies than a bare majority were required, the new membership requires the same number of extra copies.
-    let extraCopies: Int = membership.copies - (membership.names.count / 2 + 1)
     let new = QuorumMembership(
       version: .init(epoch: epoch, number: membership.version.number + 1), names: names,
-      copies: names.count / 2 + 1 + extraCopies)
+      copies: names.count / 2 + 1)
     let close: [MemberName] = names.filter { $0 == configuration.own || followsClosely($0, from: markerEnd, now: now) }
     guard close.count >= new.copies else {
       return .failure(
@@ -135,8 +115,8 @@ extension QuorumMachine {
   /// learner, so that its answers count in elections.
   mutating func updatePromiseForMembership() {
     guard membership.version > .configured else { return }
-    // With discovery and without persistence, only the promise can carry the membership across a restart.
-    let needsRoster: Bool = configuration.isWatched || configuration.members.isEmpty && !configuration.keepsData
+    // Without persistence, only the promise can carry the membership across a restart.
+    let needsRoster: Bool = configuration.isWatched || !configuration.keepsData
     if needsRoster, promise.roster != membership {
       promise.roster = membership
       disk.needsWrite = true

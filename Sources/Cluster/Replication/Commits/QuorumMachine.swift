@@ -117,7 +117,7 @@ package struct QuorumMachine {
     membership: QuorumMembership? = nil, plants: QuorumPlants = []
   ) {
     self.configuration = configuration
-    self.membership = membership ?? stored?.roster ?? QuorumMembership(configuration)
+    self.membership = membership ?? stored?.roster ?? .unknown
     self.plants = plants
     promise = stored ?? QuorumPromise()
     historyEpoch = position.historyEpoch
@@ -349,7 +349,7 @@ package struct QuorumMachine {
   ///
   /// - Parameters:
   ///   - theirPromise: The highest epoch that the arriving node has promised.
-  ///   - list: The membership in the arriving node's configuration, or nil if that node does not use a configured list.
+  ///   - list: The members that the arriving node has from the fixed list of release 0.7, or else nil.
   package mutating func memberArrived(
     _ member: MemberName, promise theirPromise: UInt64, list: QuorumMembership? = nil
   ) -> (Hello, [QuorumAction]) {
@@ -390,8 +390,7 @@ package struct QuorumMachine {
           "NOMEMBER \(member) counts by other members (\(list.names.joined(separator: " ")), \(list.copies) copies) "
             + "than this leader "
               + """
-              (\(membership.names.joined(separator: " ")), \(membership.copies)): change them with TERN MEMBERS, \
-              or start all with one list
+              (\(membership.names.joined(separator: " ")), \(membership.copies)): start all with one list
               """
         ), []
       )
@@ -456,7 +455,7 @@ package struct QuorumMachine {
   /// Call this when a full sync or a cut of the log has replaced a follower's data. The new data do not count as being
   /// on disk yet.
   package mutating func dataReplaced(_ position: QuorumPosition, membership replaced: QuorumMembership? = nil) {
-    membership = replaced ?? promise.roster ?? QuorumMembership(configuration)
+    membership = replaced ?? promise.roster ?? .unknown
     updatePromiseForMembership()
     historyEpoch = position.historyEpoch
     point.replaceLog(end: position.offset)
@@ -468,9 +467,9 @@ package struct QuorumMachine {
 
   // MARK: trust
 
-  /// Records that the data no longer belong to any epoch, and stops leading or following. This happens when the node is
-  /// in a group with a real Redis or Sentinel (rule 11), or when its data are wrong or were discarded. Such data cannot
-  /// be compared with the data of other members, so the node is not trusted until a leader has replaced them.
+  /// Records that the data no longer belong to any epoch, and stops leading or following. This happens when they are
+  /// wrong or were discarded. Such data cannot be compared with the data of other members, so the node is not trusted
+  /// until a leader has replaced them.
   package mutating func leaveHistory(_ reason: String) -> [QuorumAction] {
     historyEpoch = 0
     trust = .untrusted(until: nil)

@@ -5,14 +5,8 @@ package import TernWire
 
 /// The settings from redis.conf that control quorum durability.
 package struct QuorumConfiguration: Hashable, Sendable {
-  /// `tern-members`: the names of the data nodes, including this node. The list applies until the log contains a
-  /// membership change. It is empty if the cluster uses discovery.
-  package var members: [MemberName]
-  /// `tern-member`: this node's own name.
+  /// This node's member id.
   package var own: MemberName
-  /// `tern-copies`: the number of members, including the leader, that must hold a write before it is acknowledged. It
-  /// is always more than half of the members.
-  package var copies: Int
   /// `tern-quorum-timeout`: how long a reply waits for a quorum before the client gets `-UNCERTAIN` instead.
   package var timeoutMilliseconds: Int64 = 5000
   /// `tern-lease`: how long a member stays out of elections after each acknowledgement that it sends to its leader.
@@ -31,17 +25,7 @@ package struct QuorumConfiguration: Hashable, Sendable {
   /// Whether sentinels watch the group, whose members then follow the primary's replicas (rules 24 to 30).
   package var isWatched: Bool = false
 
-  package init(members: [MemberName], own: MemberName, copies: Int? = nil) {
-    self.members = members
-    self.own = own
-    self.copies = max(copies ?? 0, members.count / 2 + 1)
-  }
-}
-
-extension QuorumMembership {
-  package init(_ configuration: QuorumConfiguration) {
-    self.init(names: configuration.members, copies: configuration.copies)
-  }
+  package init(own: MemberName) { self.own = own }
 }
 
 /// The reason why a leader refuses a membership change, worded as an error reply for the client.
@@ -69,7 +53,7 @@ package struct QuorumPromise: Hashable, Sendable {
   /// The position that this member's files may have reached before they were lost or truncated (rule 12). It is nil
   /// once the member has caught up and the data are on disk again.
   package var owed: QuorumPosition?
-  /// In a cluster with discovery, the membership that applies while the data contain no membership entry, such as the
+  /// With `tern-join`, the membership that applies while the data contain no membership entry, such as the
   /// list of founders (rule 13). In a group that sentinels watch, the newest membership that the node has seen.
   package var roster: QuorumMembership?
   /// Set only in a group that sentinels watch.

@@ -48,7 +48,7 @@ package enum UpstreamAction: Hashable, Sendable {
   /// Close it; no `disconnected` is needed.
   case close(link: Int)
   case send(link: Int, [UInt8])
-  /// The answer to `usersDigest`; false for a Redis, and for a leader without discovery.
+  /// The answer to `usersDigest`; false for a Redis, and for a leader without `tern-join`.
   case primarySharesUsers(Bool)
   /// An RDB begins. Load it next to the current data. `expectedBytes` is nil if the RDB ends with a mark; `replid` is
   /// nil if the primary only supports the old SYNC: then this node starts a new history at `offset`.

@@ -14,9 +14,6 @@ extension SentinelCore {
     finish()
   }
 
-  /// Why there is no failover although this master needs one; nil if it does not need one, or a failover is under way.
-  package func failoverRefusal(ofMaster name: String) -> String? { groupIndex(name).flatMap { groups[$0].refusal } }
-
   static func error(_ text: String) -> RESPValue { .error(Array("ERR \(text)".utf8)) }
   static var ok: RESPValue { .simpleString(Array("OK".utf8)) }
   static func bulk(_ text: String) -> RESPValue { .bulkString(Array(text.utf8)) }

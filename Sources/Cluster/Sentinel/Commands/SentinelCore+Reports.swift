@@ -42,7 +42,7 @@ extension SentinelCore {
       // Redis does not have these: the reason why there is no failover, and the members of a quorum.
       if let refusal = group.refusal { add("failover-refusal", refusal) }
       if let membership = group.membership {
-        add("tern-durability", group.mixedCompany.map { "mixed: \($0)" } ?? "quorum")
+        add("tern-durability", "quorum")
         add("tern-members", membership.names.joined(separator: " "))
         add("tern-copies", "\(membership.copies)")
       } else if group.isGuarded {

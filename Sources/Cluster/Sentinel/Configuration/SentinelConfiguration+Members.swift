@@ -1,49 +1,16 @@
 package import TernWire
 
-/// Creates the configuration of an embedded sentinel from the list of members.
 extension SentinelConfiguration {
-  /// - Parameters:
-  ///   - members: the data nodes; the first one counts as the primary until a newer configuration is known
-  ///   - sentinelPort: maps a member's port to its sentinel's
-  package init(
-    name: String, members: [ServerAddress], own: ServerAddress, quorum: Int, downAfter: Int64, failoverTimeout: Int64,
-    sentinelPort: (Int) -> Int
-  ) {
+  /// Creates the configuration of the sentinel in a member's process. It knows only its own node, until that node
+  /// reports the leader and the other instances (`SentinelCore+GroupView.swift`).
+  package init(name: String, own: ServerAddress, port: Int, settings: GroupSettings) {
     self.init()
-    let hasNames = members.contains { IPLiteral.canonical($0.host) == nil }
-    resolveHostnames = hasNames
-    announceHostnames = hasNames
+    resolveHostnames = true
+    announceHostnames = true
     announceIP = own.host
-    port = sentinelPort(own.port)
+    self.port = port
     ownNode = own
-    guard let first = members.first else { return }
-    var settings = GroupSettings(quorum: quorum)
-    settings.downAfter = downAfter
-    settings.failoverTimeout = failoverTimeout
-    // Data stay readable during a resync, so replicas need not wait for one another.
-    settings.parallelSyncs = max(1, members.count - 1)
-    masters = [Master(name: name, host: first.host, port: first.port, settings: settings)]
-  }
-
-  /// Enters all members, with whatever an earlier run knew about them: a sentinel that had yet to discover the others
-  /// would be a majority of one. Instances that are no longer in the list are removed.
-  package mutating func meet(_ members: [ServerAddress], own: ServerAddress, sentinelPort: (Int) -> Int) {
-    guard !masters.isEmpty else { return }
-    func isSame(_ a: ServerAddress, _ b: ServerAddress) -> Bool {
-      a.port == b.port && a.host.lowercased() == b.host.lowercased()
-    }
-    let sentinels = members.filter { !isSame($0, own) }.map {
-      ServerAddress(host: $0.host, port: sentinelPort($0.port))
-    }
-    masters[0].knownSentinels.removeAll { known in
-      !sentinels.contains { isSame($0, .init(host: known.host, port: known.port)) }
-    }
-    for (n, sentinel) in sentinels.enumerated()
-    where !masters[0].knownSentinels.contains(where: { isSame(.init(host: $0.host, port: $0.port), sentinel) }) {
-      masters[0].knownSentinels.append(.init(host: sentinel.host, port: sentinel.port, runID: SentinelSeed.runID(n)))
-    }
-    let primary = ServerAddress(host: masters[0].host, port: masters[0].port)
-    masters[0].knownReplicas = members.filter { !isSame($0, primary) }
+    masters = [Master(name: name, host: own.host, port: own.port, settings: settings)]
   }
 }
 

@@ -42,7 +42,7 @@ extension MonitoredGroup {
     if let postponed: PostponedFailover = watch.postponed { next.at(postponed.until) }
     guard isFailoverNeeded(context) else { return next.time }
     if watch.renewsAfter > context.now { next.at(watch.renewsAfter) }
-    let delay = retryDelay(context)
+    let delay: Int64 = retryDelay
     if let latest = election.latestAttempt, context.now - latest < delay { next.at(latest, delay) }
     if let candidacy = election.candidacy { next.at(candidacy) }
     return next.time
@@ -64,9 +64,9 @@ extension MonitoredGroup {
   // MARK: objections
 
   /// The minimum time between an attempt, by this sentinel or one that it has voted for, and the next one.
-  func retryDelay(_ context: SentinelContext) -> Int64 {
+  var retryDelay: Int64 {
     let delay = settings.failoverTimeout * 2
-    return fences(context) ? min(delay, SentinelTiming.fenceTimeout) : delay
+    return fences ? min(delay, SentinelTiming.fenceTimeout) : delay
   }
 
   /// Whether the latest attempt was too recent. This does not apply if the primary wants to be replaced.
@@ -74,7 +74,7 @@ extension MonitoredGroup {
     if !isObjectivelyDown, !isResigning(context), guardian.isRenewalWanted(context) {
       return context.now < watch.renewsAfter
     }
-    let delay = retryDelay(context)
+    let delay: Int64 = retryDelay
     guard !isResigning(context), let latest = election.latestAttempt, context.now - latest < delay else { return false }
     if election.delayLoggedFor != latest {
       election.delayLoggedFor = latest
@@ -123,7 +123,7 @@ extension MonitoredGroup {
     }
     // A renewal needs no member but the primary.
     guard isObjectivelyDown || isResigning(context) || !guardian.isRenewalWanted(context) else { return nil }
-    return fences(context) ? fenceObjection(context) : nil
+    return fences ? fenceObjection(context) : nil
   }
 
   func reachableSentinels(_ context: SentinelContext) -> [MonitoredInstance] {

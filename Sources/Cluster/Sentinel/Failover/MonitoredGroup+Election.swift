@@ -67,7 +67,7 @@ extension MonitoredGroup {
   mutating func awaitVotes(_ failover: Failover, _ context: inout SentinelContext) {
     let epoch = failover.epoch
     let leader = electedLeader(in: epoch, &context)
-    let isFencing = fences(context)
+    let isFencing = fences
     if leader == context.settings.myID || !failover.mode.needsVotes(fencing: isFencing) {
       election.splitVotes = 0
       if failover.mode == .renewal { return guardian.beginRenewal(failover, &context) }

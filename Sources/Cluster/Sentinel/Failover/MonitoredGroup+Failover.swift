@@ -10,7 +10,7 @@ extension MonitoredGroup {
     // one.
     let known: [UInt64] = nodes.compactMap { self[$0].quorum.map { max($0.promise, $0.highestEpoch) } }
     let left: [UInt64] = nodes.compactMap { self[$0].member.offer?.leftEpoch }
-    let promised: UInt64 = fences(context) || mode == .renewal ? (known + left + [watch.epoch]).max() ?? 0 : 0
+    let promised: UInt64 = fences || mode == .renewal ? (known + left + [watch.epoch]).max() ?? 0 : 0
     let latest = max(context.currentEpoch, promised)
     guard latest < SentinelEpoch.max else { return false }
     // A forced failover may lose acknowledged writes, so it skips epochs as a recovery does.
@@ -80,7 +80,7 @@ extension MonitoredGroup {
   }
 
   private func promotionTimeout(_ context: SentinelContext) -> Int64 {
-    fences(context) ? fenceTimeout(context) : settings.failoverTimeout
+    fences ? fenceTimeout(context) : settings.failoverTimeout
   }
 
   mutating func enter(_ phase: Failover.Phase, _ context: SentinelContext) {
@@ -99,7 +99,7 @@ extension MonitoredGroup {
     self.failover = nil
     refusal = reason
     succession.resignation = nil
-    guard fences(context) else {
+    guard fences else {
       // The primary was up. If it goes down now, another failover begins, which need not wait for this one. But after a
       // vote for a candidate in a later epoch, that candidate gets the usual time.
       if failover.mode.isPlanned, election.leaderEpoch <= failover.epoch { election.latestAttempt = nil }
@@ -107,7 +107,7 @@ extension MonitoredGroup {
     }
     // The group has no leader meanwhile, so a long wait would protect nothing.
     election.latestAttempt =
-      context.now - retryDelay(context) + SentinelTiming.fenceRetryPeriod
+      context.now - retryDelay + SentinelTiming.fenceRetryPeriod
       + context.random.below(SentinelTiming.desynchronizationMax)
   }
 

@@ -43,7 +43,8 @@ extension MonitoredGroup {
     self.failover?.phase = .fence(round)
     guard context.now >= until || !round.preparations.values.contains(.awaited) else { return }
     let ready = round.preparations.values.count { $0 == .done }
-    let membership: QuorumMembership = guardian.watchedReport(of: .primary)?.membership ?? counting(round)
+    let membership: QuorumMembership =
+      guardian.watchedReport(of: .primary)?.membership ?? self.membership?.members ?? .unknown
     let needed: Int = isGuarded ? max(1, membership.names.count - 1) : membership.answersNeeded
     guard ready >= needed else {
       let reason =
@@ -108,10 +109,9 @@ extension MonitoredGroup {
 
   private mutating func decide(_ round: FenceRound, _ failover: Failover, _ context: inout SentinelContext) {
     guard !isGuarded else { return guardian.decideGuarded(round, failover, &context) }
-    let membership = counting(round)
+    let membership: QuorumMembership = self.membership?.members ?? .unknown
     let choice = Election<InstanceID>.choose(
       candidates(round, context), members: membership.names.count, copies: membership.copies,
-      version: membership.version,
       isRequested: failover.mode.passesPrimaryBy, isForced: failover.mode == .forced,
       keepsPrimary: failover.mode == .inclusion,
       latestEpoch: configEpoch, plants: context.plants)
@@ -144,20 +144,6 @@ extension MonitoredGroup {
         id: instance.id, name: context.announcedWithPort(instance.address), priority: instance.replication.priority,
         runID: instance.runID, isPrimary: ref == .primary, reply: round[instance.id])
     }
-  }
-
-  /// The members by which answers are counted: the newest change that any answer mentions (`takeFence` learns it).
-  /// Without one, configured lists may differ, and the one that needs the most answers counts. Otherwise a member that
-  /// was restarted with another configuration could cause the loss of writes.
-  private func counting(_ round: FenceRound) -> QuorumMembership {
-    if let membership, membership.version > .configured { return membership.members }
-    var known = membership?.members ?? QuorumMembership(names: [], copies: 0)
-    for entry in round.entries {
-      guard case .answered(let answer) = entry.reply else { continue }
-      let stated = QuorumMembership(names: answer.membership.names, copies: answer.membership.copies)
-      if (stated.answersNeeded, stated.names.count) > (known.answersNeeded, known.names.count) { known = stated }
-    }
-    return known
   }
 
   /// The members have promised an epoch without a leader. The group has no leader until another round succeeds.
@@ -197,7 +183,7 @@ extension MonitoredGroup {
     guard var round = fenceRound(in: epoch), round[id] == .awaited else { return }
     if let answer = FenceAnswer(value) {
       round[id] = .answered(answer)
-      // Lists from redis.conf are compared when the winner is chosen, unless there is a newer one.
+      // The answers are counted by the newest members that any of them names.
       if answer.member == nil, max(answer.membership.version, membership?.version ?? .configured) > .configured {
         learnMembership(.init(answer.membership, historyEpoch: answer.position.historyEpoch), &context)
         meetMembers(&context)
@@ -241,7 +227,7 @@ extension MonitoredGroup {
   /// Points an instance to a primary. Members get an epoch, and others SLAVEOF. INFO shows which of them applies, so
   /// this returns false before the first INFO.
   mutating func point(_ ref: InstanceRef, to address: SentinelAddress, _ context: inout SentinelContext) -> Bool {
-    guard fences(context) else { return sendSlaveof(address, to: ref, &context) }
+    guard fences else { return sendSlaveof(address, to: ref, &context) }
     guard self[ref].info.received != nil else { return false }
     // A node that is not a member, or not yet, also supports epochs.
     guard self[ref].quorum != nil else { return sendSlaveof(address, to: ref, &context) }

@@ -56,10 +56,10 @@ extension MonitoredGroup {
   }
 
   /// Whether the primary accepts no writes because of a planned failover.
-  func isPrimaryPaused(_ context: SentinelContext) -> Bool {
+  var isPrimaryPaused: Bool {
     switch failover?.phase {
     case .handover: true
-    case .fence, .recording, .promotion: failover?.mode.isPlanned == true && fences(context)
+    case .fence, .recording, .promotion: failover?.mode.isPlanned == true && fences
     default: false
     }
   }

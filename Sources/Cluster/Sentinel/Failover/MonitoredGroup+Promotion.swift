@@ -115,7 +115,7 @@ extension MonitoredGroup {
       return simulateCrash(&context)
     }
     event(.warning, "+failover-state-reconf-slaves", .primary, &context)
-    if fences(context) {
+    if fences {
       // No write is acknowledged before the others follow. The leader of the epoch is already on the members' disks.
       orderReplicas(to: ref, &context)
       guardian.rewriteConfiguration(of: ref, &context)

@@ -12,7 +12,7 @@ extension MonitoredGroup {
 
   mutating func orderReplicas(to promoted: InstanceRef, _ context: inout SentinelContext) {
     let (id, target) = with(promoted) { ($0.id, $0.address) }
-    let parallel = fences(context) ? Int.max : settings.parallelSyncs
+    let parallel = fences ? Int.max : settings.parallelSyncs
     var inProgress = replicas.count { $0.reconfiguration.isUnderWay }
     for r in replicas.indices where inProgress < parallel || replicas[r].reconfiguration.isUnderWay {
       let reconfiguration = replicas[r].reconfiguration
@@ -41,7 +41,7 @@ extension MonitoredGroup {
     let isDown = promoted != .primary && self[promoted].isSubjectivelyDown
     let isTimeout = isDown || context.now - failover.phaseSince > settings.failoverTimeout
     // Unreachable members get their order when they return. In a group without a quorum, the failover waits for them.
-    let isFencing = fences(context)
+    let isFencing = fences
     let isOpen = replicas.contains { replica in
       replica.id != id && replica.reconfiguration != .done && !replica.isSubjectivelyDown
         && (!isFencing || context.links[replica.link]?.isUsable == true)

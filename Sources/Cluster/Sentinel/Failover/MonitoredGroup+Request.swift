@@ -20,7 +20,7 @@ extension MonitoredGroup {
       return SentinelCore.ok
     }
     guard context.currentEpoch < SentinelEpoch.max else { return SentinelCore.error("the epoch cannot be raised") }
-    let isFencing = fences(context)
+    let isFencing = fences
     // Without fencing, a primary that is passed by goes on acknowledging writes for seconds.
     let triesHandover: Bool = option == nil && !isFencing && handoverObjection(context) == nil
     let mode: FailoverMode =

@@ -44,14 +44,14 @@ extension MonitoredGroup {
     guard ref == .primary else { return false }
     // The process of the leader has ended. In a group that fences, a failover loses nothing, and a leader that has
     // restarted does not lead again without one. Silence proves less.
-    if let since = link.loss.refusedSince, now - since > SentinelTiming.refusalTimeout, fences(context) { return true }
+    if let since = link.loss.refusedSince, now - since > SentinelTiming.refusalTimeout, fences { return true }
     // A primary that reports the role of a replica serves no writes. It gets time for two INFO replies, as another
     // sentinel's failover may be under way.
     if instance.info.role == .replica, now - instance.info.roleSince > settings.downAfter + roleGrace(context) {
       return true
     }
     // The same applies to a member of a quorum that does not lead.
-    if let since = instance.member.idleSince, now - since > idleGrace(context), fences(context) { return true }
+    if let since = instance.member.idleSince, now - since > idleGrace(context), fences { return true }
     return instance.down.rebootSince.map { now - $0 > settings.rebootDownAfter } ?? false
   }
 
@@ -194,7 +194,7 @@ extension MonitoredGroup {
   /// Whether to ask for votes although the primary may be up.
   private func seeksPlannedVotes(_ context: SentinelContext) -> Bool {
     guard let failover, failover.phase == .election else { return false }
-    return failover.mode != .automatic && failover.mode.needsVotes(fencing: fences(context))
+    return failover.mode != .automatic && failover.mode.needsVotes(fencing: fences)
       || stuckMember(context) != nil
   }
 

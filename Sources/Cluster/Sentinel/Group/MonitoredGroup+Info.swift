@@ -93,7 +93,7 @@ extension MonitoredGroup {
   private mutating func takeReplicaAsPrimary(_ r: Int, _ context: inout SentinelContext) {
     let replica = replicas[r]
     if failover?.phase.awaitsPromotion(of: replica.id) == true { return promotionSeen(.replica(r), &context) }
-    guard failover?.phase.promoted != replica.id, !(fences(context) && replica.quorum != nil) else { return }
+    guard failover?.phase.promoted != replica.id, !(fences && replica.quorum != nil) else { return }
     // Usually this is an old primary that has returned. Another sentinel's failover would look the same, so its hello
     // gets time to arrive.
     let (now, wait) = (context.now, context.timing.publishPeriod * 4)
@@ -144,7 +144,7 @@ extension MonitoredGroup {
     // After an election by the members, no sentinel's failover takes the other replicas along.
     let isLeftBehind: Bool =
       context.settings.ownGroup.membersElect && replica.quorum == nil && now - primary.info.roleSince <= wait
-    guard looksSane(context), !(fences(context) && replica.quorum != nil), hasWaited || isLeftBehind,
+    guard looksSane(context), !(fences && replica.quorum != nil), hasWaited || isLeftBehind,
       sendSlaveof(primary.address, to: .replica(r), &context)
     else { return }
     event(.notice, "+fix-slave-config", .replica(r), &context)

@@ -150,7 +150,7 @@ extension MonitoredGroup {
     if isInfoDue, send(["INFO"], to: ref, .info, &context) { self[ref].info.isWanted = false }
     if now - link.lastPong > ping, link.lastPing.map({ now - $0 > ping / 2 }) ?? true { sendPing(ref, &context) }
     // A primary that holds back writes would also hold back the hello message, and everything after it.
-    if isHelloDue, !(ref == .primary && isPrimaryPaused(context)) { sendHello(ref, &context) }
+    if isHelloDue, !(ref == .primary && isPrimaryPaused) { sendHello(ref, &context) }
   }
 
   /// When a connection must be opened, or a periodic message is due.
@@ -169,7 +169,7 @@ extension MonitoredGroup {
       }
       let ping = pingPeriod(context)
       next.after(max(link.lastPong + ping, (link.lastPing ?? link.lastPong) + ping / 2), 0)
-      if !link.awaitsHello(of: instance.id), !(ref == .primary && isPrimaryPaused(context)) {
+      if !link.awaitsHello(of: instance.id), !(ref == .primary && isPrimaryPaused) {
         next.after(instance.lastHelloSent, context.timing.publishPeriod)
       }
       return next.time

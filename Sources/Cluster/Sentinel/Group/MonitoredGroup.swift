@@ -28,8 +28,6 @@ package struct MonitoredGroup: Sendable {
   /// nil as long as no node of the group reports a quorum with a list of members.
   var membership: ReportedMembership?
   var watch: WatchState = WatchState()
-  /// The latest logged reason why a group with a quorum is treated as one without.
-  var mixedCompany: String?
 
   /// When `run` wants to be called again.
   private(set) var nextRun: Int64 = .min

@@ -93,7 +93,6 @@ extension SentinelCore {
     context.links[id]?.keepsRecords = text.contains("\(Self.recordsField):1")
     takeMemberships(text, id)
     takeGuardedEpochs(text, id)
-    for name in context.links[id]?.users ?? [] { if let g = groupIndex(name) { groups[g].noteCompany(&context) } }
   }
 
   /// A field in INFO's Sentinel section: this sentinel asks the members of a quorum for their promises before it

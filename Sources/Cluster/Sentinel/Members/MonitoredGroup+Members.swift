@@ -5,7 +5,7 @@ import TernWire
 extension MonitoredGroup {
   /// Handles the INFO of a member if fencing is possible. Returns true if Redis's rules need not be applied.
   mutating func takeMember(_ ref: InstanceRef, _ context: inout SentinelContext) -> Bool {
-    guard fences(context), let quorum = self[ref].quorum else { return false }
+    guard fences, let quorum = self[ref].quorum else { return false }
     let isPromoted = failover?.phase.promoted == self[ref].id
     if let failover, failover.phase == .promotion(self[ref].id) {
       if quorum.state == .leader, quorum.epoch == failover.epoch { promotionSeen(ref, &context) }
@@ -91,7 +91,7 @@ extension MonitoredGroup {
       guard let since = replicas[r].member.stuckSince, context.now - since > wait, let quorum = replicas[r].quorum,
         isMember(.replica(r), context)
       else { continue }
-      guard fences(context), let leader = primary.quorum, leader.state == .leader else { return nil }
+      guard fences, let leader = primary.quorum, leader.state == .leader else { return nil }
       if quorum.promise > leader.epoch || quorum.promise == 0 && canAnswer(.replica(r), context) { return .replica(r) }
     }
     return nil

@@ -1,10 +1,10 @@
 import TernQuorum
 import TernWire
 
-/// Groups with a quorum: their members, and whether fencing is possible.
+/// Groups with a quorum: their members, and whether enough of them could answer a fence.
 extension MonitoredGroup {
   /// Whether failovers of this group use fencing and epochs. Otherwise Redis's rules apply.
-  func fences(_ context: SentinelContext) -> Bool { isGuarded || membership != nil && companion(context) == nil }
+  var fences: Bool { isGuarded || membership != nil }
 
   /// Whether to ask the instance for promises, as it reports that it is part of the quorum.
   func isMember(_ ref: InstanceRef, _ context: SentinelContext) -> Bool {
@@ -24,36 +24,6 @@ extension MonitoredGroup {
       && (IPLiteral.canonical(host) ?? context.names.ip(of: host)) == instance.address.ip
   }
 
-  // MARK: mixed clusters
-
-  /// An instance that prevents the guarantee: a member without a quorum, or a sentinel that fails over without asking
-  /// for promises.
-  private func companion(_ context: SentinelContext) -> String? {
-    guard let membership else { return nil }
-    for ref in nodes where with(ref, { $0.quorum == nil && $0.info.received != nil }) {
-      let instance = self[ref]
-      guard membership.names.contains(where: { isNamed($0, instance, context) }) else { continue }
-      return "\(context.announcedWithPort(instance.address)) is a member and does not run with tern-durability quorum"
-    }
-    for s in sentinels.indices where context.links[sentinels[s].link]?.kind == .notFencing {
-      return "the sentinel \(context.announcedWithPort(sentinels[s].address)) does not fence"
-    }
-    return nil
-  }
-
-  /// Logs once when fencing becomes impossible or possible for a group.
-  mutating func noteCompany(_ context: inout SentinelContext) {
-    let companion = companion(context)
-    guard companion != mixedCompany else { return }
-    mixedCompany = companion
-    if let companion {
-      let text = " #\(companion): acknowledged writes can be lost in a failover, as with Redis"
-      event(.warning, "+mixed-company", .primary, text, &context)
-    } else {
-      event(.warning, "-mixed-company", .primary, &context)
-    }
-  }
-
   // MARK: information from INFO
 
   mutating func takeQuorum(_ report: InfoReport, of ref: InstanceRef, _ context: inout SentinelContext) {
@@ -65,14 +35,10 @@ extension MonitoredGroup {
       primary.member.idleSince = leads ? nil : primary.member.idleSince ?? context.now
       touch()
     }
-    guard let quorum = report.quorum else {
-      forgetMembership(&context)
-      return noteCompany(&context)
-    }
+    guard let quorum = report.quorum else { return forgetMembership(&context) }
     if !quorum.isWatched, !quorum.isLearner || quorum.membersVersion > .configured {
       learnMembership(.init(quorum.membership, historyEpoch: quorum.historyEpoch), &context)
     }
-    noteCompany(&context)
     if quorum.promise > context.currentEpoch { raiseEpoch(to: quorum.promise, &context) }
     stayUnheld(ref, &context)
     meetMembers(&context)

@@ -7,8 +7,6 @@ package struct QuorumReport: Hashable, Sendable {
     case idle
     case leader
     case follower
-    /// Mixed company made it behave as Redis does. A fence brings it back.
-    case async
   }
 
   package var state: State = .idle
@@ -29,7 +27,7 @@ package struct QuorumReport: Hashable, Sendable {
   package var leaseMilliseconds: Int64 = 0
   /// The node's own reason for being idle.
   package var refusal = ""
-  /// Whether its members follow the primary's replicas, instead of a configured list.
+  /// Whether its members follow the primary's replicas, rather than being found by `tern-join`.
   package var isWatched: Bool = false
   /// In a watched group: `QuorumMembership.list`.
   package var memberSets: String = ""

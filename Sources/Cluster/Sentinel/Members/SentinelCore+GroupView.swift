@@ -20,7 +20,7 @@ extension MonitoredGroup {
   fileprivate mutating func adopt(_ view: GroupView, after old: GroupView, _ context: inout SentinelContext) {
     guard view.membersElect else { return touch() }
     let nodes: [ServerAddress] = view.nodes + (view.own.map { [$0] } ?? [])
-    // With discovery, the first primary is this node's own address from before it knew how the others reach it.
+    // The first primary is this node's own address from before it knew how the others reach it.
     let former: SentinelAddress = primary.address
     let isFormerKnown: Bool = nodes.contains { context.address(host: $0.host, port: $0.port).isSame(as: former) }
     if view.leader == nil, configEpoch == 0, !isFormerKnown, let own = view.own {

@@ -112,13 +112,11 @@ extension NodeHost {
     return nil
   }
 
-  /// With discovery, this node is among them. It has no data yet.
+  /// Discovery may name this node as well, which has no data yet.
   private func otherMembers(_ configuration: Configuration) -> [(host: String, port: Int)] {
-    let listed: [(host: String, port: Int)] = configuration.ternMembers.names.filter { $0 != configuration.ownMember }
-      .compactMap { MemberNames.endpoint($0) }
-    guard configuration.discovers else { return listed }
+    guard configuration.isMember else { return [] }
     let found: Mailbox<[ServerAddress]> = Mailbox()
     mainLoop.execute { [self] in effects.peers.findInstances(self) { addresses, _ in found.post(addresses) } }
-    return listed + found.wait(milliseconds: 10_000).joined().prefix(64).map { ($0.host, $0.port) }
+    return found.wait(milliseconds: 10_000).joined().prefix(64).map { ($0.host, $0.port) }
   }
 }

@@ -6,7 +6,7 @@ internal import TernQuorum
 extension NodeHost {
   /// Starts the sentinel after the data is loaded. Blocks.
   func enterCluster() throws(StartError) {
-    guard let member = try ClusterMember(self) else { return }
+    guard let member = ClusterMember(self) else { return }
     companions.cluster = member
     do throws(ListenError) {
       try member.start()
@@ -16,23 +16,6 @@ extension NodeHost {
     }
   }
 
-  /// A list with one entry that stands for all instances would make each of them a store of its own. Blocks.
-  func refuseSharedName(_ configuration: Configuration) throws(StartError) {
-    guard !configuration.discovers, configuration.isMember,
-      configuration.ternMembers.names.count == 1,
-      let own = configuration.ternMembers.names.first.flatMap(MemberNames.endpoint),
-      let found = try? SocketAddress.resolve(own.host, port: 0)
-    else { return }
-    let others: [SocketAddress] = found.filter { !$0.isOfThisHost }
-    guard others.contains(where: { other in found.contains { $0.isIPv6 == other.isIPv6 && $0.ip != other.ip } }) else {
-      return
-    }
-    throw StartError(
-      "tern-members: \(own.host) stands for several machines (\(found.compactMap(\.ip).joined(separator: ", "))), "
-        + "and each would be a store of its own. Use 'tern-join \(own.host)', or in Swift 'cluster: "
-        + ".discovering(\"\(own.host)\")'")
-  }
-
   /// A node without a quorum would change the data, and the member would vouch for them when it returns. Blocks.
   func refuseMemberDirectory(_ configuration: Configuration) throws(StartError) {
     guard persistence != nil, configuration.appendonly || !configuration.savePoints.points.isEmpty,
@@ -40,7 +23,7 @@ extension NodeHost {
     else { return }
     throw StartError(
       "The directory belongs to a member of a cluster, but this node has no quorum, so its writes would be lost "
-        + "when it rejoins. Set tern-join (TERN_CLUSTER_JOIN) again, or tern-members with tern-durability quorum. "
+        + "when it rejoins. Set tern-join (TERN_CLUSTER_JOIN) again. "
         + "If this node has left that cluster for good, delete this file",
       file: configuration.quorumStatePath)
   }

@@ -33,7 +33,6 @@ extension NodeHost {
     let claims: BackupClaims? = try persistence?.loadAtStart(restoring: try restoration(configuration))
     effects.roleFile.removeIfOutdated(self)
     try removeUnusedPromise(configuration)
-    try refuseSharedName(configuration)
     try startQuorum()
     try enterCluster()
     if let backupStore, let claims { try startBackup(to: backupStore, claims, configuration) }

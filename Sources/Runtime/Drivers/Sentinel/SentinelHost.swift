@@ -26,9 +26,6 @@ package final class SentinelHost: @unchecked Sendable {
   private var phase: Phase = .new
   private var isStopped: Bool { phase == .stopped }
   private var timer: ReactorTimer?
-  /// Called on the main loop when the reason changes why a master has no failover. Set before the start.
-  var onRefusal: (master: String, report: (String?) -> Void)?
-  private var reportedRefusal: String?
   /// Called on the main loop for each published event. Set before the start.
   package var onEvent: ((_ channel: String, _ message: String) -> Void)?
   /// Called on the main loop at the start, and before each event. Set before the start.
@@ -128,10 +125,6 @@ package final class SentinelHost: @unchecked Sendable {
       for action in batch where !isStopped { perform(action) }
     }
     isPerforming = false
-    if let onRefusal, case let refusal = core.failoverRefusal(ofMaster: onRefusal.master), refusal != reportedRefusal {
-      reportedRefusal = refusal
-      onRefusal.report(refusal)
-    }
     schedule()
   }
 

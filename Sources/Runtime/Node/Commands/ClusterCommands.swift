@@ -73,8 +73,8 @@ enum ClusterCommands {
 
   /// `REPLCONF TERN-PEER key=value …`. The reply comes after the next step.
   static func takeStatus(_ call: Call) throws(CommandError) {
-    guard call.node.configuration.membersElect else {
-      throw CommandError("ERR this node leaves its elections to sentinels")
+    guard call.node.configuration.isMember else {
+      throw CommandError("ERR this node has no tern-join")
     }
     guard let coordination = call.node.coordination, call.node.quorum?.isReady == true else {
       throw CommandError("LOADING this member is starting")

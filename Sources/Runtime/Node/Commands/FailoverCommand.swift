@@ -52,7 +52,7 @@ extension ReplicationCommands {
     }
     guard !node.offersQuorum || node.isWatchedMember else {
       throw CommandError(
-        "ERR FAILOVER changes the primary without a vote, which 'tern-durability quorum' does not allow; "
+        "ERR FAILOVER changes the primary without a vote, which 'tern-join' does not allow; "
           + "use \(node.handoverCommand).")
     }
     guard !node.isReplica else { throw CommandError("ERR FAILOVER is not valid when server is a replica.") }

@@ -105,7 +105,7 @@ enum QuorumCommands {
   static func members(_ call: Call) throws(CommandError) {
     guard let quorum = call.node.quorum else { throw asynchronous }
     if call.count == 2 {
-      return call.reply.lines((quorum.machine?.membership ?? QuorumMembership(quorum.configuration)).names)
+      return call.reply.lines(quorum.machine?.membership.names ?? [])
     }
     guard call.count == 4, call.is(2, "ADD") || call.is(2, "REMOVE") else { throw .syntax }
     let name: String = try memberText(call, 3)
@@ -116,7 +116,7 @@ enum QuorumCommands {
   static func memberText(_ call: Call, _ index: Int) throws(CommandError) -> String {
     let text: String = call.text(index).lowercased()
     if MemberNames.isID(text) { return text }
-    do throws(ConfigurationReason) { return try MemberList.checked(Array(text.utf8)) } catch {
+    do throws(ConfigurationReason) { return try MemberAddress.checked(Array(text.utf8)) } catch {
       throw CommandError("ERR \(error)")
     }
   }
@@ -184,8 +184,8 @@ enum QuorumCommands {
     try enqueue(call, .memberArrived(name, promise: try number(call, 4, "promise"), list: list))
   }
 
-  /// REPLICAOF for a member. Where sentinels elect, it works as in Redis, with a warning in the log. In a transaction,
-  /// as real Sentinels send it, the reply comes first.
+  /// REPLICAOF for a member. Where sentinels elect, it works as in Redis (rule 30). In a transaction, as real Sentinels
+  /// send it, the reply comes first.
   static func replicaOf(_ call: Call) throws(CommandError) {
     try call.node.checkReplicaOf()
     if call.is(1, "NO"), call.is(2, "ONE") {

@@ -134,7 +134,7 @@ enum ReplicationCommands {
     if let refusal = call.node.safeStartRefusal(arguments, of: call.session) { throw refusal }
     if call.count > 3, call.is(3, "FAILOVER"), call.node.offersQuorum {
       throw CommandError(
-        "ERR PSYNC FAILOVER changes the primary without a vote, which 'tern-durability quorum' does not allow")
+        "ERR PSYNC FAILOVER changes the primary without a vote, which a quorum does not allow")
     }
     func ask(_ words: [[UInt8]]) -> [DownstreamAction] {
       begin(call) { node, id, pending in

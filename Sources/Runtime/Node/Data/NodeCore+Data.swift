@@ -64,7 +64,7 @@ extension NodeCore {
       } else {
         renewHistory()
       }
-      quorum?.adopt(isMixed ? Ancestry() : load.ancestry)
+      quorum?.adopt(load.ancestry)
     case .cut(let fork, _, _):
       quorum?.ancestry.removeEpochs(after: fork.historyEpoch)
       history.adoptFullResync(quorum?.ancestry.replids[fork.historyEpoch] ?? newReplicationID())

@@ -59,7 +59,7 @@ extension NodeCore {
   /// On a follower, holds the push messages caused by writes that the leader has not committed yet, and releases the
   /// output whose writes are now committed. The node calls this after applying a part of the replication stream.
   func holdMessages() {
-    guard let quorum, !isMixed else { return }
+    guard let quorum else { return }
     engine.tracking.sendBroadcasts()
     guard !engine.sessions.touched.isEmpty || holding.heldSessionCount > 0 else { return }
     holdReads()
@@ -108,7 +108,6 @@ extension NodeCore {
   /// The error that explains why the embedding program cannot wait for a quorum on this node now, or nil if it can.
   package var quorumRefusal: CommandError? {
     guard quorum != nil else { return CommandError("ERR this node's tern-durability is async") }
-    if let mixedCompany { return CommandError("NOLEADER mixed company: \(mixedCompany)") }
     return leads ? nil : CommandError(engine.settings.notLeaderText)
   }
 
@@ -135,9 +134,8 @@ extension NodeCore {
     noteSynced()
     if leads {
       release(upTo: quorum.point.committed)
-    } else {
-      if isMixed { relay?.follower.failReads() }
-      if quorum.configuration.acknowledgesDisk { acknowledgeFile() }
+    } else if quorum.configuration.acknowledgesDisk {
+      acknowledgeFile()
     }
   }
 

@@ -90,7 +90,7 @@ extension NodeCore {
   /// The end of what feeds may deliver. With a quorum, this is the last change that no failover can undo. A follower
   /// uses the commit offset that its leader last reported.
   private var tellableEnd: Int64 {
-    min(engine.log.endOffset, isMixed ? .max : quorum?.point.committed ?? holding.releasedOffset)
+    min(engine.log.endOffset, quorum?.point.committed ?? holding.releasedOffset)
   }
 
   /// Whether no failover can undo the data at `position`, which this node once had. Returns nil if one has replaced

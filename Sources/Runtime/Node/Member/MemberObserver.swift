@@ -90,9 +90,6 @@ struct MemberObserver {
     state.stored = machine.storedEpoch
     state.isLearner = machine.promise.isLearner
     switch machine.role {
-    // A member that REPLICAOF has pointed at a primary is also reported as mixed while it has not joined an epoch,
-    // because that primary may not support epochs (rule 11).
-    case _ where node.isMixed, .idle where node.role == .follower(isElected: false): state.role = .mixed
     case .idle: break
     case .following:
       state.role = .follower

@@ -8,14 +8,14 @@ internal import TernReplication
 /// A member's *promise* is the highest epoch that it has agreed to, which it stores on disk. A *fence* is the request
 /// to promise a new epoch.
 extension NodeCore {
-  /// Whether failovers are currently decided by the members themselves, rather than by sentinels.
-  package var membersElect: Bool { coordination?.coordinator.membersElect ?? false }
+  /// Whether the members decide failovers themselves, rather than sentinels. It is false while the node loads.
+  package var membersElect: Bool { coordination != nil }
 
   /// Creates the coordinator if the configuration lets the members elect. Called once the node's data and its stored
   /// promise have been loaded.
   func beginCoordination() {
     var observer: MemberObserver = MemberObserver()
-    guard configuration.membersElect, let local = observer.state(of: self) else { return }
+    guard configuration.isMember, let local = observer.state(of: self) else { return }
     quorum?.coordination = Coordination(
       Coordinator(configuration.coordinatorSettings, run: process.identity.shortRunID, local))
   }
@@ -114,7 +114,7 @@ extension NodeCore {
     coordination.isStepping = false
     reviewObstacles()
     quorum?.machine?.configuration.roundTrip = coordination.coordinator.roundTrip
-    if coordination.coordinator.membersElect { clusterWait = coordination.coordinator.wait }
+    clusterWait = coordination.coordinator.wait
     if case .resigning = shutdown.phase { advanceShutdown() }
   }
 
@@ -263,8 +263,8 @@ extension NodeCore {
     return true
   }
 
-  /// Writes the current list of members to the log as a new version. Until the first such entry, the list comes only
-  /// from the configuration or from the founding of the cluster.
+  /// Writes the current list of members to the log as a new version. Until the first such entry, only the founders
+  /// know the list.
   ///
   /// - Parameter former: A former voter to add to the list again, if any.
   func recordMembers(restoring former: MemberName? = nil) {

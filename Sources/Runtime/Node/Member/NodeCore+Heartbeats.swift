@@ -20,13 +20,8 @@ extension NodeCore {
   /// The first bytes of an encoded `LeaseNotice` that also carries an `IDClass`, and therefore has two more arguments.
   private static let grantPrefix: [UInt8] = Array("*8\r\n$8\r\nREPLCONF\r\n$9\r\nTERN-HOLD".utf8)
 
-  /// A number that keeps changing as long as a quorum answers the leader. Only its changes are meaningful. It is nil in
-  /// *mixed company*, which is a group with a real Redis server or sentinel, where the node behaves like Redis (rule 11
-  /// of QuorumRules.md).
-  var quorumProgress: Int64? {
-    guard !isMixed else { return nil }
-    return leads ? reportedLeaseEnd : quorum?.following.progress
-  }
+  /// A number that keeps changing as long as a quorum answers the leader. Only its changes are meaningful.
+  var quorumProgress: Int64? { leads ? reportedLeaseEnd : quorum?.following.progress }
 
   /// The end of the lease as heartbeats report it, at most one lease period from now. Without that cap, the value would
   /// never change for the only voter of a cluster, whose lease is endless.

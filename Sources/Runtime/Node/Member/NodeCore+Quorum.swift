@@ -15,7 +15,7 @@ extension NodeCore {
   func beginQuorum() {
     guard let quorum else { return }
     quorum.relay = Relay(self)
-    if configuration.discovers {
+    if configuration.isMember {
       engine.access.authority = SharedUsers(engine, effects, MemberStanding(self), program.snapshots.changes) {
         [unowned self] in
         upstream.configuration.usersDigest = $0
@@ -28,14 +28,13 @@ extension NodeCore {
   ///
   /// - Parameters:
   ///   - stored: The promise from `QuorumState.decode`, or nil if there is no state file, as on a new node.
-  ///   - name: The member id from the state file, if the node uses discovery.
+  ///   - name: The member id from the state file.
   package func startQuorum(_ stored: QuorumPromise?, as name: MemberName? = nil, now: Int64) {
     setTime(now)
     guard let quorum, quorum.machine == nil else { return }
     engine.effects.commit()
     if quorum.forgetEarlierMembership(stored: stored) { renewHistory() }
-    let stored: QuorumPromise? = quorum.reconcile(
-      stored, as: name, formerMembers: configuration.discovers ? configuration.ternMembers.names : [])
+    let stored: QuorumPromise? = quorum.reconcile(stored, as: name, formerMembers: configuration.formerMembers)
     let markerID: ReplicationID? = quorum.loaded.replid.flatMap { ReplicationID(Array($0.utf8)) }
     if let markerID, quorum.loaded.isPositionKnown {
       if history.replid != markerID { history = ReplicationHistory(replid: markerID) }
@@ -46,8 +45,8 @@ extension NodeCore {
     users?.logWasReplaced()
     let belongsToNoEpoch: Bool = quorum.loaded.epoch == 0 && quorum.ancestry.lineage == nil
     let hasOutsideData: Bool = belongsToNoEpoch && !quorum.loaded.isRestored && quorum.keyCount > 0
-    quorum.ancestry.hasOutsideData = hasOutsideData && configuration.discovers
-    if hasOutsideData, configuration.membersElect {
+    quorum.ancestry.hasOutsideData = hasOutsideData && configuration.isMember
+    if hasOutsideData, configuration.isMember {
       let snapshot: Snapshot = engine.takeSnapshot()
       quorum.outsideDigest = DigestJob.digestAllKeys(of: snapshot)
       engine.release(snapshot)
@@ -157,9 +156,8 @@ extension NodeCore {
     case .changeMembers(let members): append(members) { _ in }
     case .leave: finishDeparture()
     case .follow(let host, let port):
-      if isMixed { becomeIdle() }
       watch.source = .elected
-      replicate(host, port, isElected: true, requestedBy: nil, now: now)
+      replicate(host, port, requestedBy: nil, now: now)
       nameSuccessor(.init(host: host, port: port))
     case .release(let offset): release(upTo: offset)
     case .sendHeartbeats: if coordination?.isDraining != true { sendHeartbeats() }
@@ -175,12 +173,11 @@ extension NodeCore {
       let asker: QuorumRequests.Asker? = quorum.requests.close(request)
       if case .session(let id) = asker { quorum.answer(session: id) { $0.ok() } }
       guard case .handshake(let link) = asker else { return }
-      if isMixed || !quorum.mayContinueLog { upstream.forgetResumePoint() }
+      if !quorum.mayContinueLog { upstream.forgetResumePoint() }
       if isWatchedMember, let primary: ServerAddress = upstream.primary {
         watch.source = .elected
         quorum.machine?.note(primary: primary)
       }
-      leaveMixedCompany()
       quorum.refusals.clear()
       quorum.following.lastAcknowledgement = (offset: -1, at: .min)
       rejoin(on: link)
@@ -250,12 +247,11 @@ extension NodeCore {
   /// and the list of members that belong to the new data.
   func quorumDataReplaced(historyEpoch: UInt64, membership: QuorumMembership?) {
     guard let quorum else { return }
-    relay?.dataReplaced(hasFollowed: quorum.historyEpoch > 0 && !isMixed)
+    relay?.dataReplaced(hasFollowed: quorum.historyEpoch > 0)
     quorum.markers = EpochMarkers()
     users?.logWasReplaced()
-    let epoch: UInt64 = isMixed ? 0 : historyEpoch
     stepQuorum {
-      $0.dataReplaced(.init(historyEpoch: epoch, offset: engine.log.endOffset), membership: membership)
+      $0.dataReplaced(.init(historyEpoch: historyEpoch, offset: engine.log.endOffset), membership: membership)
       return []
     }
   }

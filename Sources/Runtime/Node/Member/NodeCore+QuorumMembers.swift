@@ -7,8 +7,7 @@ internal import TernReplication
 /// Everything here runs under the node's lock.
 ///
 /// A member's *promise* is the highest epoch that it has agreed to, which it stores on disk. A *fence* is the request
-/// to promise a new epoch. A *marker* is the first log entry of an epoch. A member is in *mixed company* if its group
-/// includes a server without epochs, such as a real Redis, and then behaves like Redis (rule 11).
+/// to promise a new epoch. A *marker* is the first log entry of an epoch.
 extension NodeCore {
   // MARK: follower
 
@@ -35,24 +34,16 @@ extension NodeCore {
     }
   }
 
-  /// Handles a primary whose `reply` to the handshake shows that it does not support epochs. The member follows it in
-  /// mixed company, unless the member expected an elected leader or has its data only in its files.
+  /// Handles a primary whose `reply` to the handshake shows that it does not support epochs.
   func metStranger(on link: Int, reply: String) {
     guard let quorum else { return }
     let name: String = upstream.primary.map { "\($0.host):\($0.port)" } ?? "the primary"
     if isWatchedMember { return metPlainPrimary(named: name, on: link, reply: reply) }
-    if case .follower(isElected: true) = role {
-      // An elected leader always supports epochs, so another server must have taken over its address. Following that
-      // server would replace this member's data.
-      quorum.refusals.latest = "\(name) should lead but does not support epochs (\(reply)): it is not followed"
-      return perform(upstream.turnedAway(link: link, reason: quorum.refusals.latest ?? "", now: steadyTime))
-    }
-    guard !data.isOnlyInFiles else {
-      return perform(upstream.turnedAway(link: link, reason: "this member is loading", now: steadyTime))
-    }
-    followInMixedCompany("the primary \(name) does not support epochs (\(reply))")
-    updateGates()
-    perform(upstream.admitted(link: link, now: steadyTime))
+    // An elected leader always supports epochs, so another server must have taken over its address. Following that
+    // server would replace this member's data (rule 11).
+    let reason: String = "\(name) should lead but does not support epochs (\(reply)): it is not followed"
+    quorum.refusals.latest = reason
+    perform(upstream.turnedAway(link: link, reason: reason, now: steadyTime))
   }
 
   /// Refuses to follow a leader of a release before 0.7.0, whose protocol this member does not support.
@@ -65,7 +56,7 @@ extension NodeCore {
   /// Sends an acknowledgement to the leader at once, if this node follows an epoch. Called when more of the log has
   /// reached the disk, and for the first acknowledgement on a new link.
   func acknowledgeFile() {
-    let hasLinkToLeader: Bool = inPlace(&upstream, { $0.isConnected }) && !isMixed
+    let hasLinkToLeader: Bool = inPlace(&upstream, { $0.isConnected })
     guard hasLinkToLeader, case .following? = quorum?.machine?.role else { return }
     perform(upstream.acknowledgeNow(now: steadyTime))
   }
@@ -123,11 +114,6 @@ extension NodeCore {
       let request: QuorumRequest = quorum.requests.open(for: .session(session.id))
       stepQuorum { $0.prepare(epoch, request: request) }
     case .fence(let epoch, let released):
-      // A fence for a higher epoch ends mixed company, so the member first gives up its role as a Redis primary or
-      // replica.
-      if isMixed, epoch > quorum.machine?.promise.epoch ?? 0 {
-        stepQuorum { _ in [.standDown(reason: "fenced by a sentinel of Tern's")] }
-      }
       let request: QuorumRequest = quorum.requests.open(for: .session(session.id))
       stepQuorum { $0.fence(epoch, released: released, now: steadyTime, request: request) }
     case .promote(let epoch, let position, let boots, let members):
@@ -152,11 +138,6 @@ extension NodeCore {
       let request: QuorumRequest = quorum.requests.open(for: .session(session.id))
       stepQuorum { $0.follow(epoch, host: host, port: port, request: request) }
     case .memberArrived(let name, let promise, let list):
-      // In mixed company this node behaves like a Redis primary. It answers with a plain ERR, as Redis would, so that
-      // the other member may follow it without an epoch.
-      if let mixedCompany {
-        return engine.unblock(session) { $0.error("ERR no epoch is led here. Mixed company: \(mixedCompany)") }
-      }
       guard downstream.isSupportedMember(Int(session.id)) else {
         let reason: String = TernVersion.refusal(of: "the member \(printable(name.utf8))", by: "its leader")
         quorum.refusals.latest = reason
@@ -195,10 +176,7 @@ extension NodeCore {
       if !isAnswered {
         engine.unblock(session) { $0.simple(isSame ? "OK Already connected to specified master" : "OK") }
       }
-    case .replicaOfNobody where isWatchedMember: leadWithoutSentinels(for: session, isAnswered: isAnswered)
-    case .replicaOfNobody:
-      leadWithoutEpoch(session.address)
-      if !isAnswered { engine.unblock(session) { $0.ok() } }
+    case .replicaOfNobody: leadWithoutSentinels(for: session, isAnswered: isAnswered)
     }
   }
 
@@ -276,7 +254,7 @@ extension NodeCore {
     let words: [String] = String(decoding: message, as: UTF8.self).split(separator: " ").map(String.init)
     guard words.count >= 2 else { return }
     guard let epoch = UInt64(words[0]), epoch <= UInt64(Int64.max) else { return }
-    let lineage: Lineage? = words.count > 2 && !isMixed ? Lineage(words[2]) : nil
+    let lineage: Lineage? = words.count > 2 ? Lineage(words[2]) : nil
     quorum.ancestry.noteMarker(of: epoch, replid: ReplicationID(words[1]), lineage: lineage)
     if let members = QuorumMembership(text: words.dropFirst(3).joined(separator: " ")) {
       note(members, from: session)
@@ -286,7 +264,7 @@ extension NodeCore {
     if session.gates.contains(.loader) {
       quorum.loaded.epoch = epoch
       quorum.loaded.replid = words[1]
-    } else if !isMixed {
+    } else {
       quorum.markers.note(epochBefore: quorum.historyEpoch)
       stepQuorum {
         $0.markerApplied(epoch)
@@ -299,7 +277,7 @@ extension NodeCore {
   private func note(_ membership: QuorumMembership, from session: Session) {
     if session.gates.contains(.loader) {
       quorum?.loaded.membership = membership
-    } else if !isMixed {
+    } else {
       // This follower's read lease depends on a quorum of the previous members, so the follower returns it. That is
       // early enough, because the change is not committed until all lease holders have received it (rule 19).
       endReadLease()

@@ -18,14 +18,17 @@ extension QuorumNode {
   /// result claims no more than the data support, and is nil if the stored promise is missing or outdated.
   ///
   /// - Parameters:
-  ///   - name: The member id that was stored with the promise, if the node uses discovery.
-  ///   - formerMembers: The configured list of members, if the node has switched from such a list to discovery.
+  ///   - name: The member id that was stored with the promise.
+  ///   - formerMembers: See `Configuration.formerMembers`.
   func reconcile(_ stored: QuorumPromise?, as name: MemberName?, formerMembers: [MemberName]) -> QuorumPromise? {
     var stored = stored
     if let name { configuration.own = name }
-    // After a switch to discovery, the configured list remains valid until the log records a list of members.
-    if stored?.roster == nil, formerMembers.contains(configuration.own) {
+    // A directory from a fixed list has an address as its id. That list is valid until the log records the members,
+    // and an operator can correct it until then.
+    let hasRecordedMembers: Bool = loaded.membership != nil || stored?.roster?.version ?? .configured > .configured
+    if !hasRecordedMembers, formerMembers.contains(configuration.own) {
       stored?.roster = QuorumMembership(names: formerMembers, copies: 0)
+      log(.warning, "This directory had a fixed list. Its voters are now \(formerMembers.joined(separator: " "))")
     }
     // A member stores its promise before it accepts any data of that epoch. So a promise that is lower than the epoch
     // of the data comes from an outdated file, and is ignored.
@@ -95,23 +98,17 @@ extension QuorumNode {
   /// Records the start of `epoch` in the ancestry, and returns the text of the epoch's marker. The marker includes the
   /// replication id, so that a node can recover the id when it loads the log from a file.
   func marker(_ epoch: UInt64, replid: ReplicationID) -> String {
-    invariant(epoch == 0 || epoch > historyEpoch, "the epochs of the markers in a log increase")
+    invariant(epoch > historyEpoch, "the epochs of the markers in a log increase")
     markers.note(epochBefore: historyEpoch)
     let data: QuorumPosition = QuorumPosition(historyEpoch: historyEpoch, offset: engine.log.endOffset)
     var random: SplitMix64 = SplitMix64(seed: engine.random.next())
-    // A node that is the only configured member creates no lineage: the cluster begins with its second member.
-    // Otherwise the empty members that join it would be suspected of having lost the cluster's data (rule 12).
-    let isAlone: Bool = machine.map { $0.membership.names.count == 1 && $0.membership.version == .configured } ?? false
-    let lineage: Lineage? =
-      epoch == 0 || isAlone
-      ? nil
-      : Lineage(
-        continuing: ancestry.lineage, epoch: epoch, data: data, random: "\(ReplicationID.random(using: &random))")
+    let lineage = Lineage(
+      continuing: ancestry.lineage, epoch: epoch, data: data, random: "\(ReplicationID.random(using: &random))")
     ancestry.noteMarker(of: epoch, replid: replid, lineage: lineage)
     ancestry.alarm = nil
     // The members are part of the marker, so that no log has the epoch of a lone primary with the earlier members.
     let members: String? = configuration.isWatched ? machine?.membership.text : nil
-    return (["\(epoch) \(replid)"] + [lineage?.text, members].compactMap(\.self)).joined(separator: " ")
+    return ["\(epoch) \(replid)", lineage.text, members].compactMap(\.self).joined(separator: " ")
   }
 
   /// Appends a beat with the current commit offset to the log.
@@ -239,8 +236,8 @@ extension QuorumNode {
   func introduce(on link: Int, source: SentinelWatch.Source) {
     guard let machine else { return }
     var words: [String] = ["REPLCONF", "tern-member", configuration.own, "promise", "\(machine.promise.epoch)"]
-    // A list of members that comes from the configuration may differ between nodes, so it is sent along for the leader
-    // to compare with its own list.
+    // A former fixed list comes from the configuration, and may differ between nodes. So the leader compares it with
+    // its own list.
     let membership: QuorumMembership = machine.membership
     if configuration.isWatched {
       words += ["watched", source.rawValue]
@@ -256,10 +253,8 @@ extension QuorumNode {
   /// - Parameters:
   ///   - applied: The offset up to which this node has applied the primary's stream.
   ///   - synced: The offset up to which the append-only file is synced to disk, if there is such a file.
-  ///   - isMixed: Whether the node is in mixed company (rule 11), where it acknowledges `applied` as Redis does.
-  func acknowledge(_ applied: Int64, synced: Int64?, on link: Int, isMixed: Bool) {
+  func acknowledge(_ applied: Int64, synced: Int64?, on link: Int) {
     guard hasStarted else { return }
-    guard !isMixed else { return sendToPrimary(["REPLCONF", "ACK", "\(applied)"], on: link) }
     let clock: Int64 = steadyTime
     guard let vouched: Int64 = machine?.acknowledgement(now: clock) else { return }
     let offset: Int64 = min(vouched, applied)

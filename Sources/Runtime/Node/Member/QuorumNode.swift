@@ -71,8 +71,7 @@ package final class QuorumNode: NodePart {
     super.init(engine, effects)
   }
 
-  /// The list of members, encoded for an RDB file. It is nil as long as the list still comes from redis.conf rather
-  /// than from the log.
+  /// The list of members, encoded for an RDB file. It is nil until the members are known from a founding or the log.
   var membershipText: String? {
     let membership = machine?.membership ?? loaded.membership
     return membership.flatMap { $0.version > .configured ? $0.text : nil }
@@ -109,7 +108,7 @@ package final class QuorumNode: NodePart {
     configuration.timeoutMilliseconds = Int64(new.ternQuorumTimeout)
     machine?.configuration.timeoutMilliseconds = Int64(new.ternQuorumTimeout)
     relay?.adopt(new, isWatched: configuration.isWatched)
-    usesReadLeases = (new.discovers || configuration.isWatched) && new.membership.usesReadLeases
+    usesReadLeases = new.membership.usesReadLeases
     busyTime.millisecondsMax = Int64(new.busyMillisecondsMax)
     guard let coordination else { return }
     var settings: CoordinatorSettings = new.coordinatorSettings

@@ -11,8 +11,8 @@ package import TernReplication
 ///
 /// Version 3 of the format adds the line `owed`, which says that the member has lost data. A file without that line is
 /// still written as version 2. So a release that reads only version 2 refuses to start on files that have lost data,
-/// but can start on all other files. The line `roster` is written only if the cluster uses discovery, and the lines
-/// `copy` and `disputed` only while they apply (see `DataStanding`).
+/// but can start on all other files. The lines `roster`, `copy` and `disputed` are written only while they apply
+/// (see `DataStanding`).
 ///
 /// In a group that sentinels watch, the file has another name (`Configuration.watchedStatePath`), and the lines
 /// `watched` or `left`, `winner`, `nodes` and `primary` hold its `QuorumPromise.WatchedGroup`.

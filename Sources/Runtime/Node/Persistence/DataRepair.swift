@@ -11,7 +11,7 @@ package import TernReplication
 package struct DataRepair {
   private let fileSystem: any FileSystem
   private let configuration: Configuration
-  /// The node's name in its quorum. With discovery, it is the id in its directory.
+  /// The node's name in its quorum: the id in its directory.
   package let own: MemberName?
   /// nil for a node that cannot repair itself.
   private let member: MemberName?
@@ -36,7 +36,7 @@ package struct DataRepair {
     self.fileSystem = fileSystem
     self.configuration = configuration
     let stored: [UInt8]? =
-      configuration.discovers
+      configuration.isMember
       ? try? fileSystem.contents(of: configuration.quorumStatePath, byteCountMax: QuorumState.bytesMax) : nil
     own = watched?.name ?? stored.flatMap(QuorumState.member(in:)) ?? configuration.quorumMachine?.own
     member = configuration.hasFellowMembers ? own : nil

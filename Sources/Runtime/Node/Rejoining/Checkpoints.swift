@@ -61,7 +61,7 @@ final class Checkpoints {
     pace.note(
       .init(time: node.steadyTime, logEnd: end, usedBytes: engine.usedBytes, retiredBytes: engine.retiredBytes),
       hasCheckpoint: !kept.isEmpty)
-    guard quorum.ancestry.lineage != nil, node.hasFellowMembers, !node.isMixed, node.loading == nil,
+    guard quorum.ancestry.lineage != nil, node.hasFellowMembers, node.loading == nil,
       !node.isReceivingSync
     else { return removeAll(engine) }
     while shouldDropOldest(node, committed: quorum.point.settled) { engine.release(kept.removeFirst().point.snapshot) }

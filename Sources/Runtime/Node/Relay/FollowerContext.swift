@@ -7,7 +7,6 @@ protocol FollowerContext: AnyObject {
   var runID: String { get }
   var leads: Bool { get }
   var leadingEpoch: UInt64? { get }
-  var isMixed: Bool { get }
   var quorum: QuorumNode? { get }
   var relay: Relay? { get }
   var holding: Holding { get }

@@ -8,7 +8,7 @@ internal import TernReplication
 extension RelayFollower {
   /// Whether the program's calls can go through the relay. It is false if the leader is known to be a Redis server or
   /// to refuse this member's link.
-  var carriesProgram: Bool { !member.isMixed && refusedStream != member.streamLink }
+  var carriesProgram: Bool { refusedStream != member.streamLink }
 
   func begin(_ call: ProgramCall) {
     let session: Session = program.open(call)
@@ -21,7 +21,7 @@ extension RelayFollower {
       waiting.append(session)
     case .commit(let position):
       let failure: LeaderLinkFailure = .notSent("no leader has confirmed the data that were read")
-      let canAwaitCommit: Bool = !member.leads && !member.isMixed && member.includes(position)
+      let canAwaitCommit: Bool = !member.leads && member.includes(position)
       guard canAwaitCommit else { return endCall(of: session, failure: failure) }
       guard position.offset > committed, !plants(.showsUncommitted) else { return endCall(of: session, failure: nil) }
       held.wait(for: position.offset) { [unowned self] outcome in

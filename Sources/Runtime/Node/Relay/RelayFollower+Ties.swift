@@ -13,7 +13,7 @@ extension RelayFollower {
   /// another member. After the commit, every follower with a read lease has the writes (rule 20).
   func holdNewBroadcasters() {
     let sessions: [Session] = exchange(&engine.tracking.newBroadcasters, with: [])
-    let followsLeader: Bool = member.isConnectedToPrimary && !member.isMixed
+    let followsLeader: Bool = member.isConnectedToPrimary
     guard followsLeader, engine.log.endOffset > committed else { return }
     for session in sessions where session.reply.count > 0 && !session.gates.contains(.closing) {
       let noBytes: UnsafeRawBufferPointer = UnsafeRawBufferPointer(start: nil, count: 0)

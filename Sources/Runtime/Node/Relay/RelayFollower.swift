@@ -73,7 +73,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   /// The offset up to which the log is known to be committed, or -1 if no such offset is known.
   var committed: Int64 { member.quorum?.point.confirmed ?? -1 }
   var awaitsCommit: Bool { !held.isEmpty || holdsMessages || awaitedOffset ?? .min > committed }
-  private var holdsMessages: Bool { !holding.queue.isEmpty && !member.leads && !member.isMixed }
+  private var holdsMessages: Bool { !holding.queue.isEmpty && !member.leads }
   private var hasWaitingSessions: Bool { !engine.deferring.arrivals.isEmpty || !waiting.isEmpty }
   /// Whether `serveDeferred` may have work to do.
   var isBusy: Bool {
@@ -340,7 +340,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   // MARK: the link
 
   private func openLink() {
-    let mayRelay: Bool = needsLink && !member.isMixed && refusedStream != member.streamLink
+    let mayRelay: Bool = needsLink && refusedStream != member.streamLink
     guard mayRelay, let leader: (host: String, port: Int) = member.primaryEndpoint else { return }
     let isIdle: Bool = waiting.isEmpty && !awaitsCommit
     guard steadyTime >= (isIdle ? opensAt.idle : opensAt.urgent) else { return }

@@ -43,7 +43,7 @@ extension NodeCore {
 
   /// Lets replicas outside the quorum have the part of the log that neither a failover nor a restart can undo.
   func releaseToReplicas() {
-    let end: Int64 = isMixed ? .max : quorum?.point.committed ?? holding.releasedOffset
+    let end: Int64 = quorum?.point.committed ?? holding.releasedOffset
     // This runs for each batch of writes, so the clock is read only after a change.
     guard end != inPlace(&downstream, { $0.releasedEnd }) else { return }
     perform(downstream.release(upTo: end, now: steadyTime))

@@ -60,9 +60,9 @@ extension NodeCore {
   /// A full sync is about to replace the data. The files are set aside unless the new data certainly contain them.
   private func keepDataThatMayBeUnique() {
     let hasUniqueWrites: Bool = exchange(&safeStart.hasUniqueWrites, with: false)
-    guard quorum != nil || !configuration.ternCluster.isEmpty || hasUniqueWrites else { return }
+    guard quorum != nil || hasUniqueWrites else { return }
     guard !holdsNothing || hasMadeRoom else { return }
-    if let quorum, !isMixed, syncs.divergence == nil, let leader = quorum.ancestry.leader,
+    if let quorum, syncs.divergence == nil, let leader = quorum.ancestry.leader,
       leader.cluster == quorum.ancestry.lineage?.cluster, !quorum.comparison.findings.standing.isDisputed,
       leader.continues(QuorumPosition(historyEpoch: quorum.historyEpoch, offset: engine.log.endOffset))
     {
@@ -128,7 +128,7 @@ extension NodeCore {
 
   /// Frees a member's data. Returns why the full sync must be repeated later, if it must.
   private func makeRoom(for load: StagedLoad) -> String? {
-    guard !hasMadeRoom, !holdsNothing, !isMixed else { return nil }
+    guard !hasMadeRoom, !holdsNothing else { return nil }
     switch fileReadiness {
     case .complete: unloadData()
     case .busy: return "it does not fit beside the present data, whose files are still being written"

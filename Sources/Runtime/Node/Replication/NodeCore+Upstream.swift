@@ -115,7 +115,7 @@ extension NodeCore {
     case .metStranger(let link, let reply): metStranger(on: link, reply: reply)
     case .metOutdatedLeader(let link): refuseOutdatedLeader(on: link)
     case .acknowledge(let link, let offset):
-      quorum?.acknowledge(offset, synced: upstream.fsyncedOffset, on: link, isMixed: isMixed)
+      quorum?.acknowledge(offset, synced: upstream.fsyncedOffset, on: link)
     case .discardPartialCommand: stream.discardPartialCommand(engine)
     }
   }

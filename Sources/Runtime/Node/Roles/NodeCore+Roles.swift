@@ -4,11 +4,10 @@ internal import TernReplication
 
 /// The role of a node among others, and the transitions between roles.
 ///
-///     primary ◀─ REPLICAOF ─▶ replica                             tern-durability async
+///     primary ◀─ REPLICAOF ─▶ replica                             without a quorum
 ///
-///     idle ─┬─ elected ────────────▶ leader ───┬─ fenced ─▶ idle    tern-durability quorum
-///           ├─ told to follow ─────▶ follower ─┤
-///           └─ outside of epochs ──▶ mixed ────┘
+///     idle ─┬─ elected ────────▶ leader ───┬─ fenced ─▶ idle      with a quorum
+///           └─ told to follow ─▶ follower ─┘
 ///
 /// `enter` sets everything that depends on the role alone. Only the functions below call it. There is one for each way
 /// into a role.
@@ -18,18 +17,11 @@ extension NodeCore {
   /// The epoch that this node leads; nil if it does not.
   package var leadingEpoch: UInt64? { if case .leader(let epoch) = role { epoch } else { nil } }
   var leads: Bool { if case .leader = role { true } else { false } }
-  /// Why this member of a quorum guarantees no more than Redis does; nil otherwise.
-  package var mixedCompany: String? { if case .mixed(let reason, _) = role { reason } else { nil } }
-  var isMixed: Bool { if case .mixed = role { true } else { false } }
 
   // MARK: replica, follower
 
-  /// REPLICAOF host port. `isElected`: a sentinel has ordered this node to follow the leader of an epoch. `reclaims`:
-  /// see `SafeStart`.
-  package func replicate(
-    _ host: String, _ port: Int, isElected: Bool = false, reclaims: Bool = false, requestedBy client: String?,
-    now: Int64
-  ) {
+  /// REPLICAOF host port. `reclaims`: see `SafeStart`.
+  package func replicate(_ host: String, _ port: Int, reclaims: Bool = false, requestedBy client: String?, now: Int64) {
     setTime(now)
     engine.effects.commit()
     let wasPrimary = !isReplica
@@ -44,10 +36,7 @@ extension NodeCore {
     if resume == nil, wasPrimary { renewHistory() }
     perform(
       upstream.replicate(host, port, resume: upstream.isReplica ? nil : resume, requestedBy: client, now: steadyTime))
-    switch role {
-    case .mixed(let reason, _): enter(.mixed(reason: reason, isReplica: true))
-    default: enter(quorum == nil ? .replica : .follower(isElected: isElected))
-    }
+    enter(quorum == nil ? .replica : .follower)
     if isWatchedMember { noteWatchedPrimary() }
     guard !isSame else { return afterEvent() }
     configuration.replicaof = ReplicationSource(.init(host: host, port: port))
@@ -73,12 +62,12 @@ extension NodeCore {
 
   // MARK: primary, leader
 
-  /// REPLICAOF NO ONE, or a promotion. A member of a quorum is elected (`lead`), unless it is in mixed company.
+  /// REPLICAOF NO ONE, or a promotion. A member of a quorum is elected (`lead`).
   package func becomePrimary(requestedBy client: String) {
     guard isReplica, !offersQuorum else { return }
     engine.effects.commit()
     perform(upstream.becomePrimary(&history, offset: engine.log.endOffset, requestedBy: client, now: steadyTime))
-    takeWrites(as: mixedCompany.map { .mixed(reason: $0, isReplica: false) } ?? .primary)
+    takeWrites(as: .primary)
     updateGates()
     updateHolding()
     afterEvent()
@@ -218,59 +207,14 @@ extension NodeCore {
     if wasPrimary { engine.endPauses(besides: [.shutdown, .election]) }
   }
 
-  // MARK: mixed clusters
-
-  /// REPLICAOF NO ONE from an operator or a real Sentinel. The node guarantees no more than Redis does, until the next
-  /// fence.
-  func leadWithoutEpoch(_ client: String) {
-    guard quorum != nil, isReplica else { return }
-    let reason = "REPLICAOF NO ONE of \(client) made this node a primary without an election by quorum"
-    joinMixedCompany(reason)
-    nameOwnHistory()
-    takeWrites(as: .mixed(reason: reason, isReplica: false))
-    appendMarker(0)
-    updateGates()
-    updateHolding()
-  }
-
-  /// REPLICAOF host port. The handshake shows whether that server supports epochs.
+  /// REPLICAOF host port, on a member that sentinels watch. The handshake shows whether that server supports epochs.
   func followWithoutEpoch(_ host: String, _ port: Int, _ client: String) {
     watch.source = .directed
     if case .primary(let reason)? = watch.departure { watch.departure = .replica(reason: reason) }
     if !upstream.isReplica(of: host, port) {
       stepQuorum { $0.resign("REPLICAOF \(host):\(port) of \(client)") }
-      if isMixed { becomeIdle() }
     }
     replicate(host, port, requestedBy: client, now: now)
-  }
-
-  /// The new primary does not support epochs.
-  func followInMixedCompany(_ reason: String) {
-    guard !isMixed else { return }
-    let primary = upstream.primary
-    joinMixedCompany(reason)
-    // A member that followed an epoch has closed this link when it left the epoch.
-    if let primary, !upstream.isReplica { replicate(primary.host, primary.port, requestedBy: nil, now: now) }
-  }
-
-  /// Leaves all epochs, as a replica at first. This is logged once, and INFO shows it.
-  private func joinMixedCompany(_ reason: String) {
-    stepQuorum { $0.leaveHistory(reason) }
-    // No marker will say where the last epoch has ended.
-    quorum?.ancestry.replids = [:]
-    enter(.mixed(reason: reason, isReplica: true))
-    log(
-      .warning,
-      """
-      Mixed company: \(reason). Until a sentinel of Tern's fences this node into an epoch, it behaves as Redis \
-      does, and an acknowledged write can be lost.
-      """
-    )
-  }
-
-  /// The primary supports epochs after all, so this node follows an epoch again.
-  func leaveMixedCompany() {
-    if isMixed { enter(.follower(isElected: false)) }
   }
 
   /// Changes when the data that a long read has seen may have been undone.
@@ -294,13 +238,10 @@ extension NodeCore {
   }
 
   /// Why this member has no leader; nil if it follows one, or an election is under way.
-  var leaderAbsence: String? {
-    guard !upstream.isConnected else { return nil }
-    return coordination?.coordinator.loginObstacle ?? clusterWait
-  }
+  var leaderAbsence: String? { upstream.isConnected ? nil : clusterWait }
 
   /// Whether writes of this node wait for a quorum by default.
-  package var offersQuorum: Bool { quorum != nil && !isMixed }
+  package var offersQuorum: Bool { quorum != nil }
 
   /// The credentials for links to this node's primary.
   package var primaryLogin: (user: [UInt8]?, password: [UInt8])? {
@@ -314,17 +255,8 @@ extension NodeCore {
     downstream.replicas.filter(\.isOnline).map { ($0.shownAddress, $0.listeningPort) }
   }
 
-  // MARK: tern-cluster
-
   /// The node has keys, or its history once had some.
   package var hasData: Bool {
     !holdsNothing || engine.log.endOffset > 0 || (persistence.loaded.resumePoint?.offset ?? 0) > 0
-  }
-
-  /// The other members have agreed that this node leads.
-  package func leadCluster(now: Int64) {
-    setTime(now)
-    clusterWait = nil
-    becomePrimary(requestedBy: "the cluster's members")
   }
 }

@@ -6,19 +6,13 @@ package enum NodeRole: Hashable, Sendable {
   /// A member of a quorum that neither leads nor follows: it takes no writes and answers no reads.
   case idle
   case leader(epoch: UInt64)
-  /// - Parameter isElected: the primary has won an election. Otherwise REPLICAOF has named it, and it may not support
-  ///   epochs
-  case follower(isElected: Bool)
-  /// A member of a quorum in mixed company (rule 11 of quorum durability). It guarantees no more than Redis does, until
-  /// the next fence.
-  case mixed(reason: String, isReplica: Bool)
+  case follower
 
   /// Accepts no writes from clients, except with `replica-read-only no`.
   var isReplica: Bool {
     switch self {
     case .primary, .leader: false
     case .replica, .idle, .follower: true
-    case .mixed(_, let isReplica): isReplica
     }
   }
 }

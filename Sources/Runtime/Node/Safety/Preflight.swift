@@ -34,8 +34,6 @@ struct Preflight {
     MirrorObstacles(node).describe(in: &outlook)
     outlook.dataBytesMax = node.reportedDataBytesMax
     outlook.outsideDigest = node.quorum?.outsideDigest
-    let namesHistory: Bool = outlook.outsideDigest != nil && !node.configuration.discovers
-    outlook.outsideHistory = namesHistory ? "\(node.history.replid)" : nil
     outlook.hasSavePressure = node.isMemoryShort && node.memoryBudget.asksWritersToWait
     directoryProblem = node.checks.directory.problem?.text(isMember: true)
     saveProblem = node.quorum?.following.pressure.defect(now: node.steadyTime)

@@ -116,7 +116,7 @@ extension NodeCore {
     case .following:
       watch.isFormerPrimary = false
       watch.source = .configured
-      enter(.follower(isElected: false))
+      enter(.follower)
     case .waiting:
       log(.warning, "This node's group has members with data that it lacks. It waits for the sentinels' decision.")
       becomeIdle()

@@ -25,7 +25,7 @@ extension NodeStatus {
   func tellVitals(_ info: inout InfoBuilder) {
     let vitals: Vitals = node.process.vitals
     if let quorum = node.quorum {
-      let report: ClusterReport? = node.membersElect ? node.clusterReport : nil
+      let report: ClusterReport? = node.clusterReport
       info.field(
         "tern_has_leader",
         report?.hasLeader ?? (node.isReplica ? node.upstream.isConnected : !node.lacksLease(node.steadyTime)))

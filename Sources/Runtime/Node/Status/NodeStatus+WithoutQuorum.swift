@@ -34,7 +34,7 @@ extension NodeStatus {
   }
 
   private var failoverRisk: String? {
-    guard node.isReplica || node.configuration.isMember || !node.downstream.replicas.isEmpty else { return nil }
+    guard node.isReplica || !node.downstream.replicas.isEmpty else { return nil }
     return "has no quorum, so a failover can lose acknowledged writes. It \(reasonForNoQuorum). For automatic failover "
       + "without loss, run three instances with tern-join, or three of Tern's sentinels"
   }

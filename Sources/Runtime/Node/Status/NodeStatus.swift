@@ -17,12 +17,11 @@ package struct NodeStatus {
     let machine = quorum.machine
     let state =
       switch machine?.role {
-      case _ where node.isMixed: "async"
       case .leading?: "leader"
       case .following?: "follower"
       case .idle?, nil: "idle"
       }
-    let membership = machine?.membership ?? QuorumMembership(quorum.configuration)
+    let membership = machine?.membership ?? .unknown
     var fields: [(String, String)] = [
       ("durability", node.configuration.ternDurability.rawValue), ("state", state), ("epoch", "\(machine?.epoch ?? 0)"),
       ("promise", "\(machine?.promise.epoch ?? 0)"),
@@ -58,7 +57,6 @@ package struct NodeStatus {
     if let cluster = quorum.ancestry.lineage?.cluster { fields.append(("cluster_id", cluster)) }
     if let owed = machine?.promise.owed { fields.append(("owed", "epoch=\(owed.historyEpoch),offset=\(owed.offset)")) }
     if let alarm = quorum.alarm ?? quorum.comparison.findings.alarm { fields.append(("alarm", alarm)) }
-    if let mixedCompany = node.mixedCompany { fields.append(("mixed_company", oneLine(mixedCompany))) }
     return fields
   }
 
@@ -79,10 +77,9 @@ package struct NodeStatus {
 
   /// For TERN DOCTOR.
   package var diagnosis: [String] {
-    let alarms: [String] = [node.quorum?.alarm, node.mixedCompany].compactMap { $0.map { "This member: \($0)." } }
+    let alarms: [String] = node.quorum?.alarm.map { ["This member: \($0)."] } ?? []
     if let report = node.clusterReport {
-      let timeouts: [String] = node.membersElect ? [node.coordination?.coordinator.electionTimeoutText ?? ""] : []
-      return report.diagnosis + timeouts + alarms
+      return report.diagnosis + [node.coordination?.coordinator.electionTimeoutText ?? ""] + alarms
     }
     guard node.loading == nil, node.quorum == nil || node.quorum?.machine != nil else {
       return ["DOWN: this node is loading its data."]
@@ -93,36 +90,8 @@ package struct NodeStatus {
     let differences: [String] = node.quorum?.comparison.findings.notes(steadyTime: node.steadyTime) ?? []
     let refusal: String? = node.upstream.isReplica ? node.upstream.refusal : nil
     let refusals: [String] = refusal.map { ["This node is not connected to its primary. \($0)"] } ?? []
-    return diagnosisWithoutCoordinator(alarms: alarms) + refusals + differences + cautions + recordReport.notes
-  }
-
-  private func diagnosisWithoutCoordinator(alarms: [String]) -> [String] {
-    guard let machine = node.quorum?.machine, !node.isMixed else { return diagnosisWithoutQuorum + alarms }
-    if node.isWatchedMember { return diagnosis(ofWatched: machine) + alarms }
-    guard node.leads else {
-      return [
-        "UNKNOWN: sentinels hold the elections here, and only the leader knows the members' state.",
-        node.engine.settings.notLeaderText,
-      ]
-        + alarms
-    }
-    let close: Set<MemberName> = machine.followers(now: node.steadyTime).close
-    let missing: [MemberName] = machine.membership.names.filter {
-      $0 != node.quorum?.configuration.own && !close.contains($0)
-    }
-    let margin: Int = machine.membership.names.count - missing.count - machine.membership.copies
-    let verdict: String =
-      margin < 0
-      ? "DOWN: too few members follow."
-      : margin == 0
-        ? "AT RISK: the cluster takes writes, and can lose 0 more."
-        : """
-        UNKNOWN: the cluster takes writes, and can lose \(margin) more followers. Only the sentinels know \
-        whether they can replace the leader.
-        """
-    return [verdict] + missing.map { "\($0) does not follow. Start it again." } + [
-      "Sentinels hold the elections. Check them with SENTINEL CKQUORUM."
-    ]
+    let verdict: [String] = node.quorum?.machine.map(diagnosis(ofWatched:)) ?? diagnosisWithoutQuorum
+    return verdict + alarms + refusals + differences + cautions + recordReport.notes
   }
 
   /// Why this node should get no clients, and a deploy should wait for it; nil if it is ready.
@@ -133,14 +102,13 @@ package struct NodeStatus {
     if node.shutdown.isLeaving { return "this node is stopping" }
     if node.syncs.hidesData { return "this node's data differed from the leader's, so it is copying the leader's data" }
     if node.isContradicted { return "the members' data differ, and no other member confirms those of this node" }
-    if let reason: String = node.mixedCompany { return "this member has left its quorum: \(reason)" }
     if let alarm: String = node.quorum?.alarm { return alarm }
-    if let coordinator = node.coordination?.coordinator, coordinator.membersElect {
+    if let coordinator = node.coordination?.coordinator {
       if let reason = coordinator.unreadiness(isStrict: isStrict, at: node.steadyTime) { return reason }
     } else if node.engine.gates.contains(.emptyStart) {
       return node.engine.settings.emptyStartText
     } else if !isServing {
-      return node.clusterWait ?? "this node is not connected to its primary"
+      return "this node is not connected to its primary"
     } else if let refusal: String = diskRefusal {
       return "this node \(refusal)"
     }
@@ -172,7 +140,6 @@ package struct NodeStatus {
     guard node.configuration.membership.votes else {
       throw CommandError("ERR this instance has tern-votes no: restart it without that")
     }
-    guard machine.isMember || node.configuration.discovers else { throw CommandError("ERR this node is not a member") }
     guard !machine.holdsLease(now: node.steadyTime), !node.upstream.isConnected else {
       throw CommandError("ERR this member leads a quorum or follows a leader, so there is nothing to recover from here")
     }

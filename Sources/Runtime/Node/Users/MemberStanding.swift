@@ -16,7 +16,6 @@ struct MemberStanding {
   var configuration: Configuration { node.configuration }
   var leads: Bool { node.leads }
   var follows: Bool { node.isConnectedToPrimary }
-  var isMixed: Bool { node.isMixed }
   var isIsolated: Bool { node.quorum?.isIsolated == true }
   var isStopping: Bool { node.shutdown.isUnderWay }
   var isStarting: Bool { node.quorum?.machine?.historyEpoch ?? 0 == 0 }
@@ -44,7 +43,7 @@ struct MemberStanding {
 
   var lowestCursor: Int64? { node.downstream.lowestCursor }
 
-  /// The followers that do not share users, because they have a fixed list of members.
+  /// The followers that do not share users, because they run release 0.7 with a fixed list of members.
   var membersWithoutSharedUsers: [MemberName] {
     let members: [Int: MemberName] = node.quorum?.leadership.members ?? [:]
     return members.filter { usersDigest(of: $0.key) == nil }.sorted { $0.key < $1.key }.map(\.value)

@@ -1,7 +1,7 @@
 internal import TernEngine
 import TernQuorum
 
-/// The users of a cluster with discovery.
+/// The users of a cluster with `tern-join`.
 ///
 /// A change is a message in the log, with the user's whole new definition. So it is committed, stored, backed up and
 /// cut off like a write, while no command about keys can reach it, and Redis skips it. Snapshots have the `UserTable`
@@ -102,11 +102,10 @@ final class SharedUsers: NodePart {
   /// Whether the log may grow by an entry that has not passed the gates of a command.
   var mayAppend: Bool { engine.gates.isDisjoint(with: [.paused, .busy, .loading]) && !member.isStopping }
 
-  /// Under a leader with a fixed list of members, users change on each member. The table would undo such a change at
-  /// the next start.
+  /// Under a leader of release 0.7 with a fixed list of members, users change on each member. The table would undo such
+  /// a change at the next start.
   func refusal(ofLocalChange names: [[UInt8]]) -> String? {
-    guard !member.isMixed,
-      let name: [UInt8] = names.first(where: { table.entries[$0] != nil && !engine.access.isPerMember($0) })
+    guard let name: [UInt8] = names.first(where: { table.entries[$0] != nil && !engine.access.isPerMember($0) })
     else {
       return nil
     }
@@ -147,7 +146,7 @@ final class SharedUsers: NodePart {
 }
 
 extension SharedUsers: UserAuthority {
-  var isSharing: Bool { !member.isMixed && (isLeaderSharing || !member.follows) }
+  var isSharing: Bool { isLeaderSharing || !member.follows }
   var isStarting: Bool { member.isStarting }
   var holdsLease: Bool { member.holdsLease }
   var hasResponsiveLeader: Bool { member.hasResponsiveLeader }

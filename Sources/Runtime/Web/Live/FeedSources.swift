@@ -104,7 +104,7 @@ final class FeedSources: Sendable {
       }
       look.clusters = [Cluster(node: look.info, own: host.shownAddress, greetings: greetings, now: now)]
     }
-    if let members: [ClusterReport.Member] = host.withCore({ $0.membersElect ? $0.clusterReport?.members : nil }),
+    if let members: [ClusterReport.Member] = host.withCore({ $0.clusterReport?.members }),
       let own: Int = look.clusters.firstIndex(where: { $0.nodes.contains(where: \.isSelf) || look.clusters.count == 1 })
     {
       look.clusters[own].show(members, ownName: look.info["tern_member"])

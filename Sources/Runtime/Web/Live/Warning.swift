@@ -111,7 +111,7 @@ struct Warning: Sendable {
       warnings.append(
         Warning(
           id: "two-members", text: "\(prefix)With two members, no write is acknowledged while one is down.",
-          remedy: "Start a third instance. With a fixed list, add it: TERN MEMBERS ADD host:port"))
+          remedy: "Start a third instance."))
     }
     if (1...2).contains(cluster.sentinels.count) {
       let count = cluster.sentinels.count == 1 ? "is only one sentinel" : "are only two sentinels"

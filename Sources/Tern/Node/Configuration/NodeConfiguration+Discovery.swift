@@ -74,8 +74,6 @@ extension Node.Configuration.Cluster {
   public static func discovering(by discovery: Node.Configuration.Discovery, size: Int = 3, name: String = "mymaster")
     -> Self
   {
-    var cluster: Self = Self(name: name, members: [])
-    (cluster.discovery, cluster.size) = (discovery, size)
-    return cluster
+    Self(name: name, discovery: discovery, size: size)
   }
 }

@@ -38,27 +38,18 @@ extension Node {
       }
     }
 
-    /// The settings of a cluster, a group of nodes that elect a leader. The nodes are found by
-    /// ``discovering(_:size:name:)``, or given as a fixed list.
+    /// The settings of a cluster, a group of nodes that elect a leader. Create them with
+    /// ``discovering(_:size:name:)``.
     public struct Cluster: Hashable, Sendable {
       /// The name by which clients ask sentinels for the primary.
       public var name: String
-      /// The fixed list of all nodes, each as `host` or `host:port`, in the same order on every node. The default port
-      /// is this node's own. The first node leads until a failover.
-      public var members: [String]
       /// How many sentinels must consider the leader down before a failover; nil: more than half.
       public var quorum: Int?
-      /// This node's entry in `members`. If nil, it is the entry with this node's port, or with this host's name. With
-      /// ``discovery``, this is the address at which the other nodes reach this node. If nil, they use the address that
-      /// its connections come from.
+      /// The address at which the other nodes reach this node, as `host` or `host:port`. If nil, they use the address
+      /// that its connections come from.
       public var own: String?
-      /// The port of this node's sentinel. If nil, it is the node's port plus 20000. The difference between the
-      /// sentinel's port and the node's port must be the same on all members.
+      /// The port of this node's sentinel. If nil, it is the node's port plus 20000.
       public var sentinelPort: Int?
-      /// How durable the cluster's writes are, which decides the failures that they survive. With nil or `configured`,
-      /// a write survives any failover if there are at least three members; that requires a directory. `disk` is not
-      /// allowed here: set `persistence`, or ask for it in single calls.
-      public var durability: Node.Durability?
       /// How long a node may be silent before the sentinels consider it down, in whole milliseconds. The default is 5
       /// seconds.
       public var downAfter: Duration = .seconds(5)
@@ -74,43 +65,24 @@ extension Node {
       var givenElectionTimeout: Duration?
       /// The time limit for the steps of a failover, in whole milliseconds.
       public var failoverTimeout: Duration = .seconds(60)
-      /// How the instances find each other, or nil for a fixed list of members. If both are set, `members` is the list
-      /// that the cluster had before it used discovery.
-      public var discovery: Discovery?
-      /// The number of voters in a cluster with ``discovery``. It must be odd, and is 3 by default. Further instances
-      /// are stand-bys.
+      /// How the instances find each other.
+      public var discovery: Discovery
+      /// The number of voters. It must be odd, and is 3 by default. Further instances are stand-bys.
       public var size: Int = 3
       /// Whether this instance may vote and lead. Turn it off for workers, one-off commands and canaries: they read and
-      /// write like any other instance, and may come and go at any time. That requires ``discovery``.
+      /// write like any other instance, and may come and go at any time.
       ///
       /// A non-voter needs a directory of its own. Discovery need not list it, and it does not count towards `size`.
       /// A voter that restarts as a non-voter stops voting at once. It is not ready until another instance has become a
       /// voter in its place.
       public var votes: Bool = true
-      /// How long a voter may be unreachable before a stand-by that is ready replaces it. This applies only with
-      /// ``discovery``. The default is 10 seconds.
+      /// How long a voter may be unreachable before a stand-by that is ready replaces it. The default is 10 seconds.
       public var replaceAfter: Duration = .seconds(10)
       /// The availability zone of this instance. Voters are spread over the zones.
       public var zone: String?
       /// Whether followers pass the writes of Redis clients on to the leader, as they do by default. If not, they
       /// answer `READONLY`. All instances need the same setting.
       public var forwardsWrites: Bool = true
-
-      /// Creates the settings of a cluster with a fixed list of `members`. The other settings keep their defaults.
-      ///
-      /// By default, three or more members form a quorum. Unless you pass `own`, a node recognizes its entry in the
-      /// list by its port or its host name.
-      public init(
-        name: String, members: [String], quorum: Int? = nil, own: String? = nil, sentinelPort: Int? = nil,
-        durability: Node.Durability? = nil
-      ) {
-        self.name = name
-        self.members = members
-        self.quorum = quorum
-        self.own = own
-        self.sentinelPort = sentinelPort
-        self.durability = durability
-      }
     }
 
     /// The port on which the node serves Redis clients. With 0, the system chooses a port, which ``Node/port`` returns.
@@ -320,7 +292,7 @@ extension Node.Configuration {
     func isHere(_ address: String) -> Bool {
       Loopback.contains(address) || address.lastIndex(of: ":").map { Loopback.contains(address[..<$0]) } ?? false
     }
-    guard let cluster, !(cluster.members + (cluster.discovery?.entries ?? [])).allSatisfy(isHere) else { return false }
+    guard let cluster, !cluster.discovery.entries.allSatisfy(isHere) else { return false }
     return addresses.map { !$0.allSatisfy(isHere) } ?? true
   }
 

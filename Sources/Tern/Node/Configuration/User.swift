@@ -7,7 +7,7 @@ extension Node {
   ///
   /// A user without rights may only log in. Later rights override earlier ones.
   ///
-  /// The members of a cluster with discovery share their users. Any member accepts `ACL SETUSER` and `ACL DELUSER`,
+  /// The members of a cluster share their users. Any member accepts `ACL SETUSER` and `ACL DELUSER`,
   /// even without `tern-forward`. Members store and exchange only the SHA-256 hashes of these users' passwords. A
   /// client that logs in sends the password itself, so use TLS to keep the password secret.
   ///

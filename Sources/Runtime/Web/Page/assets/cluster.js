@@ -197,7 +197,8 @@ function handover(node, cluster, others) {
     });
     if (!isSure) return;
     try {
-      await (bySentinel ? askSentinel("SENTINEL", "FAILOVER", cluster.name, "COORDINATED") : run(0, "FAILOVER"));
+      const command = cluster.durability === "quorum" ? ["TERN", "HANDOVER"] : ["FAILOVER"];
+      await (bySentinel ? askSentinel("SENTINEL", "FAILOVER", cluster.name, "COORDINATED") : run(0, ...command));
       notify("The handover has begun.");
     } catch (error) {
       notify(error.message, "bad");
