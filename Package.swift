@@ -366,8 +366,8 @@ package.targets += [
   .testTarget(
     name: "InteropTests",
     dependencies: [
-      "SampleSupport", "Tern", "TernEngine", "TernQuorum", "TernServices", "TernWeb", "TernWire", "TestSupport",
-      .nioCore, .nioPosix,
+      "SampleSupport", "Tern", "TernEngine", "TernFormats", "TernQuorum", "TernServices", "TernWeb", "TernWire",
+      "TestSupport", .nioCore, .nioPosix,
     ],
     path: "Tests/Processes/InteropTests"),
   .testTarget(name: "ArchitectureTests", dependencies: ["TestSupport"], path: "Tests/Support/ArchitectureTests"),

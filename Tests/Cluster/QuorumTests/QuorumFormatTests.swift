@@ -58,13 +58,13 @@ import Testing
     #expect(MemberNames.endpoint(name).map { "\($0.host) \($0.port)" } == parts)
   }
 
-  /// (members, copies, answers, answers after a change of the members)
-  @Test(arguments: [(1, 1, 1, 1), (2, 2, 1, 2), (3, 2, 2, 2), (3, 3, 1, 2), (4, 3, 2, 3), (5, 3, 3, 3), (5, 5, 1, 3)])
-  func `enough answers meet every set of members that may have acknowledged a write`(row: (Int, Int, Int, Int)) {
+  /// (members, copies, answers)
+  @Test(arguments: [(1, 1, 1), (2, 2, 2), (3, 2, 2), (3, 3, 2), (4, 3, 3), (5, 3, 3), (5, 5, 3)])
+  func `enough answers meet every set of members that may have acknowledged a write`(row: (Int, Int, Int)) {
     let names = (1...row.0).map { "\($0)" }
     let configured = QuorumMembership(names: names, copies: row.1)
     let changed = QuorumMembership(version: .init(epoch: 1, number: 1), names: names, copies: row.1)
-    #expect(configured.answersNeeded == row.2 && changed.answersNeeded == row.3)
+    #expect(configured.answersNeeded == row.2 && changed.answersNeeded == row.2)
     #expect(configured.answersNeeded + configured.copies > names.count)
   }
 

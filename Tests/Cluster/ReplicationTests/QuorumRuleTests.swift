@@ -10,14 +10,21 @@ import Testing
   static let id = ReplicationID(Array(String(repeating: "a", count: 40).utf8)) ?? .none
   private static let planted: [Bool] = QuorumPlants.areCompiledIn ? [false, true] : [false]
 
+  /// The stored promise of a member that knows these voters, and has promised epoch 1.
+  static func promise(among names: [MemberName] = ["a", "b", "c"]) -> QuorumPromise {
+    var promise = QuorumPromise()
+    promise.epoch = 1
+    promise.roster = QuorumMembership(names: names, copies: names.count / 2 + 1)
+    return promise
+  }
+
   /// Member `a` of three, idle, with `offset` bytes of epoch 1 and epoch 1 promised.
   private static func member(_ plants: QuorumPlants = [], offset: Int64 = 100, hasCrashed: Bool = false)
     -> QuorumMachine
   {
-    var configuration = QuorumConfiguration(members: ["a", "b", "c"], own: "a")
+    var configuration = QuorumConfiguration(own: "a")
     configuration.leaseMilliseconds = 500
-    var stored = QuorumPromise()
-    stored.epoch = 1
+    var stored: QuorumPromise = promise()
     if !hasCrashed { stored.cleanEnd = .init(replid: id, offset: offset) }
     var machine = QuorumMachine(
       configuration: configuration, stored: stored, replid: id, position: .init(historyEpoch: 1, offset: offset))
@@ -124,10 +131,8 @@ import Testing
   }
 
   @Test func `a lease that a restart has forgotten is not known to be the released one`() {
-    var stored = QuorumPromise()
-    stored.epoch = 1
     var machine = QuorumMachine(
-      configuration: Self.member().configuration, stored: stored, replid: Self.id,
+      configuration: Self.member().configuration, stored: Self.promise(), replid: Self.id,
       position: .init(historyEpoch: 1, offset: 100))
     _ = machine.started(now: 1000)
     _ = machine.persisted(machine.promise, now: 1000)
@@ -196,10 +201,9 @@ import Testing
 
   /// Without this, a member that restarts at once could elect another leader while the old one still reads on its word.
   @Test func `a member that restarts takes the lease that it may have granted for granted`() {
-    var stored = QuorumPromise()
-    stored.epoch = 1
+    var stored: QuorumPromise = Self.promise()
     stored.acknowledgesDisk = true
-    var configuration = QuorumConfiguration(members: ["a", "b", "c"], own: "a")
+    var configuration = QuorumConfiguration(own: "a")
     configuration.acknowledgesDisk = true
     var machine = QuorumMachine(
       configuration: configuration, stored: stored, replid: Self.id, position: .init(historyEpoch: 1, offset: 9))
@@ -330,11 +334,11 @@ extension UpstreamMachine {
 
   /// Member `a` leads epoch 2 from offset 100, its marker ends at 150, and `b` and `c` have acknowledged that at
   /// time 10.
-  private static func leader(_ names: [MemberName] = ["a", "b", "c"], copies: Int? = nil) -> QuorumMachine {
-    var configuration = QuorumConfiguration(members: names, own: "a", copies: copies)
+  private static func leader(_ names: [MemberName] = ["a", "b", "c"]) -> QuorumMachine {
+    var configuration = QuorumConfiguration(own: "a")
     configuration.leaseMilliseconds = 500
-    var stored = QuorumPromise()
-    stored.epoch = 1
+    configuration.keepsData = true
+    var stored: QuorumPromise = QuorumRuleTests.promise(among: names)
     stored.cleanEnd = .init(replid: id, offset: 100)
     var machine = QuorumMachine(
       configuration: configuration, stored: stored, replid: id, position: .init(historyEpoch: 1, offset: 100))
@@ -365,7 +369,6 @@ extension UpstreamMachine {
   @Test func `a node that follows closely is added, and counts from when the entry is in the log`() throws {
     var machine = Self.leader()
     #expect(Self.refusal(machine, .add("d")).contains("d does not follow this leader closely"))
-    #expect(Self.refusal(machine, .add("d")).contains("TERN FENCE 2 and TERN FOLLOW 2 "))
     guard case (.welcome, let actions) = machine.memberArrived("d", promise: 0) else { return #expect(Bool(false)) }
     #expect(actions == [] && machine.learners == ["d"])
     #expect(machine.acknowledged("d", upTo: 150, now: 15) == [], "a learner counts for nothing")
@@ -378,6 +381,7 @@ extension UpstreamMachine {
     #expect(machine.acknowledged("d", upTo: 200, now: 31) == [.release(upTo: 200)])
   }
 
+  /// Members that come from a fixed list take their voters from `tern-join`, which may differ between them.
   @Test func `a member with another list is refused until the members have been changed, and is not a learner`() throws
   {
     var machine = Self.leader()
@@ -404,7 +408,8 @@ extension UpstreamMachine {
   /// Three nodes were started with a list of five, two of them as learners of a leader with the old list of three. They
   /// would elect a second leader, while the first continues with its own quorum.
   @Test func `a learner vouches for nothing, over a restart as well, until it is counted`() {
-    var configuration = QuorumConfiguration(members: ["a", "b", "c", "d", "e"], own: "d")
+    var configuration = QuorumConfiguration(own: "d")
+    configuration.keepsData = true
     configuration.acknowledgesDisk = true
     func start(_ stored: QuorumPromise?) -> QuorumMachine {
       var machine = QuorumMachine(
@@ -413,9 +418,7 @@ extension UpstreamMachine {
       _ = machine.persisted(machine.promise, now: 0)
       return machine
     }
-    var blank = QuorumPromise()
-    blank.epoch = 1
-    var machine = start(blank)
+    var machine = start(QuorumRuleTests.promise(among: ["a", "b", "c", "d", "e"]))
     #expect(machine.welcomed(epoch: 1, leaderEnd: 100, isLearner: true, request: 1) == [.persist(machine.promise)])
     #expect(machine.promise.isLearner, "it is on disk before PSYNC is sent")
     #expect(machine.persisted(machine.promise, now: 1) == [.accept(1)])
@@ -451,7 +454,7 @@ extension UpstreamMachine {
     #expect(Self.refusal(machine, .remove("c")).hasPrefix("NOLEADER"))
   }
 
-  @Test func `nothing is changed that would stop acknowledgements, or that elections could not count`() {
+  @Test func `nothing is changed that would stop acknowledgements`() {
     let machine = Self.leader()
     #expect(Self.refusal(machine, .remove("a")).contains("the leader cannot be removed"))
     #expect(Self.refusal(machine, .remove("x")).contains("x is not a member"))
@@ -461,12 +464,8 @@ extension UpstreamMachine {
       Self.refusal(machine, .remove("c"), now: 5000).contains(
         "only 1 of the 2 members would acknowledge (a), 2 are needed"))
     #expect(Self.refusal(machine, .remove("c")) == "accepted")
-    // With four members and three copies, two answers are enough for an election; they need not meet three of five.
-    #expect(
-      Self.refusal(Self.leader(["a", "b", "c", "d"]), .remove("d")).contains(
-        "members cannot be changed while 3 copies of 4"))
-    #expect(
-      Self.refusal(Self.leader(copies: 3), .remove("c")).contains("members cannot be changed while 3 copies of 3"))
+    // A former fixed list may have an even number of members.
+    #expect(Self.refusal(Self.leader(["a", "b", "c", "d"]), .remove("d")) == "accepted")
     #expect(Self.refusal(Self.leader(["a"]), .add("d")).contains("does not follow"))
   }
 

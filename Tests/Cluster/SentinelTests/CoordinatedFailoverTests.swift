@@ -202,6 +202,6 @@ struct CoordinatedFailoverTests {
     core.groups[0].touch()
     core.tick(now: now)
     #expect(core.groups[0].failover == nil)
-    #expect(core.groups[0].retryDelay(core.context) - (now - (core.groups[0].election.latestAttempt ?? 0)) <= 1500)
+    #expect(core.groups[0].retryDelay - (now - (core.groups[0].election.latestAttempt ?? 0)) <= 1500)
   }
 }

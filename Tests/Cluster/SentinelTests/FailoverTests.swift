@@ -284,9 +284,9 @@ struct FailoverTests {
       world.run(limit: 60_000) {
         $0.published[0].contains { $0.hasPrefix("-failover-refused") && $0.hasSuffix("#" + reason) }
       })
-    #expect(world.cores[0].failoverRefusal(ofMaster: "mymaster") == reason)
+    #expect(world.cores[0].groups[0].refusal == reason)
     world.restart("10.0.1.0")
-    #expect(world.run(limit: 60_000) { $0.cores[0].failoverRefusal(ofMaster: "mymaster") == nil })
+    #expect(world.run(limit: 60_000) { $0.cores[0].groups[0].refusal == nil })
   }
 
   @Test func `a lone sentinel with no replica to promote says why`() {

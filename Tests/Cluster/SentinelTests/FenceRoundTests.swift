@@ -60,8 +60,7 @@ struct FenceRoundTests {
       survivor.knowsCommit = knowsCommit
       empty.boots = boots
       let all = (1...members).map { candidate($0, .answered($0 == 1 ? survivor : empty)) }
-      return winner(
-        Election<InstanceID>.choose(all, members: all.count, copies: 2, version: .init(epoch: 1, number: 0))) == 1
+      return winner(Election<InstanceID>.choose(all, members: all.count, copies: 2)) == 1
     }
     #expect(try !elects())
     #expect(try !elects(trusted: false))
@@ -133,26 +132,14 @@ struct FenceRoundTests {
     #expect(winner(choice) == ((history, offset) == (4, 100) ? 2 : 1))
   }
 
-  @Test(arguments: [(3, 2, 2), (5, 3, 3), (5, 4, 2), (4, 3, 2), (3, 3, 1), (1, 1, 1)])
-  func `enough trusted answers are needed to include every acknowledged write`(members: Int, copies: Int, needed: Int) {
+  /// Answers need a member in common with every majority of the members before and after a change.
+  @Test(arguments: [(3, 2, 2), (4, 3, 3), (5, 3, 3), (5, 4, 3), (3, 3, 2), (2, 2, 2), (1, 1, 1)])
+  func `trusted answers of a majority are needed`(members: Int, copies: Int, needed: Int) {
     for trusted in 0...members {
       let candidates = (0..<UInt64(members)).map {
         candidate($0, $0 < trusted ? answer(4, 100) : .refused("STALEEPOCH"))
       }
       let choice = Election<InstanceID>.choose(candidates, members: members, copies: copies)
-      #expect((winner(choice) != nil) == (trusted >= needed), "\(trusted) of \(members)")
-    }
-  }
-
-  /// Answers need a member in common with every majority of the members before and after a change.
-  @Test(arguments: [(4, 3, 3), (5, 3, 3), (3, 3, 2), (2, 2, 2), (1, 1, 1)])
-  func `after a change of the members at least a majority is needed`(members: Int, copies: Int, needed: Int) throws {
-    let version = try #require(QuorumMembership.Version("3.1"))
-    for trusted in 0...members {
-      let candidates = (0..<UInt64(members)).map {
-        candidate($0, $0 < trusted ? answer(4, 100) : .refused("STALEEPOCH"))
-      }
-      let choice = Election<InstanceID>.choose(candidates, members: members, copies: copies, version: version)
       #expect((winner(choice) != nil) == (trusted >= needed), "\(trusted) of \(members)")
     }
   }

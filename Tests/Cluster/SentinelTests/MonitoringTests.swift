@@ -227,6 +227,18 @@ struct MonitoringTests {
     #expect(world.hasLogged(0, "# -script-timeout /bin/notify"))
   }
 
+  @Test func `sentinels that know only the addresses of the others find each other without a primary`() {
+    var world = SentinelWorld(replicas: 2, seeded: true)
+    for host in ["10.0.1.0", "10.0.1.1", "10.0.1.2"] { world.kill(host) }
+    #expect(
+      world.run(limit: 20_000) { w in
+        w.cores.allSatisfy { core in
+          core.groups[0].sentinels.count == 2 && !core.groups[0].sentinels.contains { SentinelSeed.isSeed($0.runID) }
+        }
+      })
+    #expect(!world.hasLogged(0, "+sentinel-invalid-addr"))
+  }
+
   @Test func `simulated failures end the process at the requested point`() throws {
     var world = settled(sentinels: 1)
     _ = world.ask(0, "SENTINEL", "SIMULATE-FAILURE", "crash-after-election")

@@ -371,8 +371,8 @@ struct QuorumFailoverTests {
     // The fake nodes list all nodes as members, so this only shows the effect of a node without a promise.
     world.run(milliseconds: 15_000)
     #expect(world.nodes[stranger]?.received.contains { $0[0] == "TERN" } == false)
-    #expect(world.cores[0].groups[0].mixedCompany?.contains("10.0.1.9:6379 is a member and does not run with") == true)
-    #expect(world.logs[0].filter { $0.contains("+mixed-company") }.count == 1)
+    #expect(world.cores[0].groups[0].fences)
+    #expect(world.leaderships.count == 1)
   }
 
   /// A sentinel that starts from its saved state, without connections.
@@ -391,7 +391,7 @@ struct QuorumFailoverTests {
     let membership = world.cores[0].groups[0].membership
     #expect(membership?.names == ["10.0.1.0:6379", "10.0.1.1:6379", "10.0.1.2:6379"])
     let core = restarted(world, 0)
-    #expect(core.groups[0].membership == membership && core.groups[0].fences(core.context))
+    #expect(core.groups[0].membership == membership && core.groups[0].fences)
     // It can reach only a replica that is not a member.
     let observer = "10.0.1.9"
     world.nodes[observer] = FakeRedis(
@@ -421,9 +421,7 @@ struct QuorumFailoverTests {
     func isReached(_ core: SentinelCore) -> Bool {
       core.context.links[core.groups[0].replicas[r].link]?.isUsable == true
     }
-    #expect(
-      world.cores[0].groups[0].fences(world.cores[0].context)
-        && world.cores[0].groups[0].replicas[r].info.received == nil)
+    #expect(world.cores[0].groups[0].fences && world.cores[0].groups[0].replicas[r].info.received == nil)
     world.restart(silent)
     #expect(world.run(limit: 5000) { isReached($0.cores[0]) })
     #expect(world.cores[0].groups[0].replicas[r].info.received == nil)
@@ -440,7 +438,7 @@ struct QuorumFailoverTests {
   @Test func `a new sentinel learns from another that the group promises a quorum`() {
     let world = led()
     var core = started(["monitor mymaster 10.0.1.0 6379 2"], 0)
-    #expect(!core.groups[0].fences(core.context))
+    #expect(!core.groups[0].fences)
     let link = core.groups[0].primary.link
     core.takeMemberships(world.cores[1].informationSection(), link)
     #expect(core.groups[0].membership == world.cores[1].groups[0].membership)
@@ -489,12 +487,12 @@ struct QuorumFailoverTests {
     #expect(known() == "a:1 b:1")
     told(2, "10.1", "a:1 b:1 d:1")
     #expect(known() == "a:1 b:1 d:1")
-    // If it had neither, the list of redis.conf holds again.
+    // If it had neither, the first list holds again.
     told(3, "0.0", "a:1 b:1 e:1")
     #expect(known() == "a:1 b:1 e:1")
   }
 
-  @Test func `with a redis-sentinel in the group, failovers go as in Redis, which is logged once`() {
+  @Test func `with a redis-sentinel in the group, the members are still fenced, and get no SLAVEOF`() {
     var world = led()
     let link = world.cores[0].groups[0].sentinels[0].link
     for n in world.cores.indices {
@@ -504,10 +502,9 @@ struct QuorumFailoverTests {
     }
     #expect(world.cores[0].context.links[link] != nil)
     world.kill("10.0.1.0")
-    #expect(
-      world.run(limit: 20_000) { w in w.nodes.values.contains { $0.received.contains(["SLAVEOF", "NO", "ONE"]) } })
-    #expect(world.leaderships.count == 1)
-    #expect(world.logs[0].filter { $0.contains("+mixed-company") }.count == 1)
+    #expect(world.run(limit: 20_000) { Self.hasLeader($0) })
+    #expect(world.leaderships.count == 2)
+    #expect(!world.nodes.values.contains { $0.received.contains { $0[0] == "SLAVEOF" } })
   }
 
   @Test(arguments: 1...8)

@@ -42,11 +42,13 @@ import Testing
         }
       }
     }
-    var cluster = Node.Configuration.Cluster(
-      name: "mymaster", members: ["a", "b", "c"], quorum: 2, own: "a", sentinelPort: 26379, durability: .quorum)
+    var cluster = Node.Configuration.Cluster.discovering(by: .names(["a", "b", "c"]), size: 3, name: "mymaster")
+    cluster.quorum = 2
+    cluster.own = "a"
+    cluster.sentinelPort = 26379
     cluster.downAfter = .seconds(1)
     cluster.failoverTimeout = .seconds(10)
-    #expect(cluster.members.count == 3 && cluster.name == "mymaster" && cluster.quorum == 2 && cluster.own == "a")
+    #expect(cluster.size == 3 && cluster.name == "mymaster" && cluster.quorum == 2 && cluster.own == "a")
     let endpoint = Node.Configuration.Endpoint(host: "localhost", port: 6379)
     #expect(endpoint.host == "localhost" && endpoint.port == 6379)
     #expect(try Node.Configuration(environment: ["TERN_PORT": "6380"]).port == 6380)

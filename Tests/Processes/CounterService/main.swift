@@ -55,7 +55,7 @@ let node: Node = await exitOnError {
   configuration.port = configuration.port ?? nodePort
   configuration.directory = configuration.directory ?? directory
   if members.count > 1 {
-    var cluster = Node.Configuration.Cluster(name: "counters", members: members)
+    var cluster = Node.Configuration.Cluster.discovering(by: .names(members), name: "counters")
     cluster.downAfter = .seconds(2)
     configuration.cluster = cluster
   }

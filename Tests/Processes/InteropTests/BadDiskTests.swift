@@ -8,7 +8,7 @@ import Testing
 /// load.
 @Suite(.long, .timeLimit(.minutes(10))) struct BadDiskTests {
   @Test func `two members that are damaged at different places repair themselves from the third`() async throws {
-    let cluster: EmbeddedCluster = try await EmbeddedCluster("quorum")
+    let cluster: EmbeddedCluster = try await EmbeddedCluster()
     try await cluster.write("first", "EUR 0100")
     try await cluster.write("second", "EUR 0200")
     try await ServerProcess.kill(cluster.nodes)
@@ -39,7 +39,7 @@ import Testing
   @Test func `a member whose directory is a copy is not trusted, and one with a damaged sentinel state starts`()
     async throws
   {
-    let cluster: EmbeddedCluster = try await EmbeddedCluster("quorum")
+    let cluster: EmbeddedCluster = try await EmbeddedCluster()
     try await cluster.write("key", "value")
     for node in cluster.nodes { try await node.waitForInfo("tern_trusted", "1") }
     try await ServerProcess.kill(cluster.nodes)
@@ -52,7 +52,6 @@ import Testing
     try directory.write(Array("sentinel nonsense\n".utf8), to: "tern-sentinel-\(cluster.sentinel(0).port).state")
     try await cluster.restart(0)
     try await cluster.nodes[0].waitForLog("has been copied or restored")
-    try await cluster.nodes[0].waitForLog("the sentinel's state can't be read")
     #expect(try await cluster.nodes[0].info()["tern_trusted"] == "0")
     for member in 1..<3 { try await cluster.restart(member) }
     #expect(try await cluster.read("key") == "value")
@@ -63,7 +62,7 @@ import Testing
   @Test func `a backup continues across a failover, and restores a new cluster`() async throws {
     let backups: TemporaryDirectory = try TemporaryDirectory()
     let lines: [String] = ["tern-backup-dir \(backups.path)", "tern-restore \(backups.path)"]
-    let lost: EmbeddedCluster = try await EmbeddedCluster("quorum", lines: lines)
+    let lost: EmbeddedCluster = try await EmbeddedCluster(lines: lines)
     try await lost.write("before", "1")
     try await awaitBackup(of: lost, in: backups)
     try await lost.nodes[try await lost.write("last", "2")].kill()
@@ -72,7 +71,7 @@ import Testing
     #expect(lost.nodes.contains { $0.log.contains("The backup continues") })
     try await ServerProcess.kill(lost.nodes.filter(\.isRunning))
 
-    let new: EmbeddedCluster = try await EmbeddedCluster("quorum", lines: lines)
+    let new: EmbeddedCluster = try await EmbeddedCluster(lines: lines)
     #expect(try await [new.read("before"), new.read("last"), new.read("after")] == ["1", "2", "3"])
     try await new.expectSameData()
     try await new.nodes[0].wait("a new timeline", within: .seconds(60)) {

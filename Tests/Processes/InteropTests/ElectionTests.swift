@@ -5,7 +5,7 @@ import Tern
 import TestSupport
 import Testing
 
-/// The Swift API during elections by sentinels. A busy machine may have more elections than a test requests.
+/// The Swift API during elections. A busy machine may have more elections than a test requests.
 @Suite(.long, .serialized, .timeLimit(.minutes(15))) struct ElectionTests {
   /// The key of a list that only grows.
   private static let key = "values"

@@ -6,7 +6,6 @@ import TestSupport
 final class EmbeddedCluster {
   /// Includes ports for members that are added later.
   let ports: [Int]
-  private let durability: String
   private let password: String?
   private let lines: [String]
   /// In the order of `ports`.
@@ -20,13 +19,10 @@ final class EmbeddedCluster {
   ///   - room: the greatest number of nodes; `members` by default
   ///   - password: for all nodes and their sentinels
   ///   - lines: further directives
-  init(_ durability: String, members: Int = 3, room: Int? = nil, password: String? = nil, lines: [String] = [])
-    async throws
-  {
+  init(members: Int = 3, room: Int? = nil, password: String? = nil, lines: [String] = []) async throws {
     let count = room ?? members
     let first = try FreePorts.consecutive(count * 2)
     ports = Array(first..<first + count)
-    self.durability = durability
     self.password = password
     self.lines = lines
     try await start(0..<members, of: members)
@@ -43,14 +39,14 @@ final class EmbeddedCluster {
   /// The configuration of a node as one of `count` members.
   func membership(_ n: Int, of count: Int) -> [String] {
     [
-      "tern-durability \(durability)", "tern-cluster mymaster",
-      "tern-members " + ports.prefix(count).map(Self.name).joined(separator: " "),
+      "tern-cluster mymaster", "tern-size \(count)",
+      "tern-join " + ports.prefix(count).map(Self.name).joined(separator: " "),
       "tern-sentinel-port \(ports[n] + ports.count)", "tern-sentinel-down-after 2500",
       "tern-sentinel-failover-timeout 10000",
     ]
   }
 
-  /// Starts new members, all at once. Each has the list of the first `count`.
+  /// Starts new members, all at once. Each looks for the first `count`.
   func start(_ places: Range<Int>, of count: Int) async throws {
     let started = try await withThrowingTaskGroup(of: ServerProcess.self) { group in
       for n in places {
@@ -112,15 +108,6 @@ final class EmbeddedCluster {
       for node in self.nodes { digests.insert(try await node.ask("DEBUG", "DIGEST").text ?? "") }
       return digests.count == 1 ? nil : "\(digests)"
     }
-  }
-
-  /// The node that reports itself as the leader; nil if there is none.
-  func leader() async throws -> Int? {
-    for (n, node) in nodes.enumerated() where node.isRunning {
-      let info = try await node.info()
-      if info["role"] == "master", info["tern_state"].isEmpty || info["tern_state"] == "leader" { return n }
-    }
-    return nil
   }
 
   /// Waits until all sentinels name the same primary, which leads and which the others follow. Returns its index.

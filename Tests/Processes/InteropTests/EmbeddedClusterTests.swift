@@ -5,14 +5,12 @@ import Testing
 
 /// Three processes that each run a node with its sentinel, and nothing else.
 @Suite(.long, .serialized, .timeLimit(.minutes(15))) struct EmbeddedClusterTests {
-  @Test(arguments: ["async", "quorum"])
-  func `three empty processes become a cluster that survives a kill of its leader, and of all processes`(
-    durability: String
-  ) async throws {
-    let trio = try await EmbeddedCluster(durability)
+  @Test func `three empty processes become a cluster that survives a kill of its leader, and of all processes`()
+    async throws
+  {
+    let trio = try await EmbeddedCluster()
     let first = try await trio.write("a", "1")
-    let reason = durability == "async" ? "this node leads: first start, no member has data" : "is elected for epoch"
-    #expect(trio.nodes.contains { $0.log.contains(reason) })
+    #expect(trio.nodes.contains { $0.log.contains("is elected for epoch") })
 
     try await trio.nodes[first].kill()
     #expect(try await trio.write("b", "2") != first)
@@ -22,34 +20,29 @@ import Testing
 
     for node in trio.nodes { try await node.kill() }
     try await trio.restart(0)
-    if durability == "quorum" {
-      try await trio.nodes[0].wait("the reason why nobody leads", within: .seconds(60)) {
-        let reason: String = try await trio.nodes[0].info()["tern_cluster_wait"]
-        return reason.hasPrefix("1 of 3 ") ? nil : reason
-      }
+    try await trio.nodes[0].wait("the reason why nobody leads", within: .seconds(60)) {
+      let reason: String = try await trio.nodes[0].info()["tern_cluster_wait"]
+      return reason.hasPrefix("1 of 3 ") ? nil : reason
     }
     for n in [1, 2] { try await trio.restart(n) }
     for (key, value) in [("a", "1"), ("b", "2"), ("c", "3")] { #expect(try await trio.read(key) == value) }
     try await ServerProcess.kill(trio.nodes)
   }
 
-  @Test(arguments: ["async", "quorum"])
-  func `a leader that comes back with an empty disk is passed by, and gets the data of the others`(durability: String)
-    async throws
+  @Test func `a leader that comes back with an empty disk is passed by, and gets the data of the others`() async throws
   {
-    let trio = try await EmbeddedCluster(durability)
+    let trio = try await EmbeddedCluster()
     let leader = try await trio.write("a", "1")
     try await trio.nodes[leader].kill()
-    // Before any sentinel finds it down.
+    // The others may not have elected a successor yet.
     try await trio.restart(leader, wiped: true)
     #expect(try await trio.read("a") == "1")
     try await trio.expectSameData()
     try await ServerProcess.kill(trio.nodes)
   }
 
-  @Test(arguments: ["async", "quorum"])
-  func `a machine that is replaced by an empty one of the same name follows`(durability: String) async throws {
-    let trio = try await EmbeddedCluster(durability)
+  @Test func `a machine that is replaced by an empty one of the same name follows`() async throws {
+    let trio = try await EmbeddedCluster()
     let leader = try await trio.write("a", "1")
     let replaced = (leader + 1) % 3
     try await trio.nodes[replaced].kill()
@@ -63,13 +56,12 @@ import Testing
     try await ServerProcess.kill(trio.nodes)
   }
 
-  @Test(arguments: ["async", "quorum"])
-  func `a leader hands over before it stops`(durability: String) async throws {
-    let trio = try await EmbeddedCluster(durability)
+  @Test func `a leader hands over before it stops`() async throws {
+    let trio = try await EmbeddedCluster()
     let leader = try await trio.write("a", "1")
     try await trio.nodes[leader].wait("a successor that has caught up", within: .seconds(60)) {
       let verdict: String = try await trio.nodes[leader].ask("TERN", "DOCTOR").elements?.first?.text ?? ""
-      return durability == "async" || verdict.hasPrefix("SAFE") ? nil : verdict
+      return verdict.hasPrefix("SAFE") ? nil : verdict
     }
     #expect(await trio.nodes[leader].stop() == .exited(0))
     #expect(trio.nodes[leader].log.contains("role is handed over."), "\(trio.nodes[leader].log)")
@@ -78,11 +70,8 @@ import Testing
     try await ServerProcess.kill(trio.nodes)
   }
 
-  @Test(arguments: ["async", "quorum"])
-  func `with a password, the nodes and their sentinels elect as usual, and refuse other clients`(durability: String)
-    async throws
-  {
-    let trio = try await EmbeddedCluster(durability, password: "password")
+  @Test func `with a password, the nodes and their sentinels elect as usual, and refuse other clients`() async throws {
+    let trio = try await EmbeddedCluster(password: "password")
     let leader = try await trio.write("a", "1")
     for endpoint in [trio.nodes[leader].endpoint, trio.sentinel(leader)] {
       let stranger = try await RedisConnection.connect(to: endpoint)

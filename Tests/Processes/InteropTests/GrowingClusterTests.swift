@@ -6,55 +6,46 @@ import Testing
 
 /// Clusters that grow as the articles about them say, from a single node that has data already.
 @Suite(.long, .serialized, .timeLimit(.minutes(15))) struct GrowingClusterTests {
-  @Test(arguments: ["async", "quorum"])
-  func `one node becomes three members, and five, two die, and no acknowledged write is lost`(durability: String)
+  @Test(arguments: [false, true])
+  func `one node becomes three members, and five, two die, and no acknowledged write is lost`(beginsAsCluster: Bool)
     async throws
   {
-    let isQuorum = durability == "quorum"
-    let cluster = try await EmbeddedCluster(durability, members: 0, room: 5)
-    // Without a quorum it is an ordinary node; with one, a single node is already a cluster.
-    let one = EmbeddedCluster.files + (isQuorum ? cluster.membership(0, of: 1) : [])
+    let cluster = try await EmbeddedCluster(members: 0, room: 5)
+    let one = EmbeddedCluster.files + (beginsAsCluster ? cluster.membership(0, of: 1) : [])
     cluster.nodes = [try await ServerProcess.start(.tern, configuration: one, port: cluster.ports[0])]
-    let writer = CountingWriter(cluster.ports, waits: !isQuorum)
+    let writer = CountingWriter(cluster.ports)
     try await writer.expectMore(cluster)
 
-    writer.copies = 2
     try await cluster.start(1..<3, of: 3)
-    if !isQuorum { try await expectData(cluster, 1..<3) }
-    try await relist(0, of: 3, cluster)
+    try await restart(0, asOneOf: 3, cluster)
+    try await expectVoters(cluster)
     try await cluster.settle()
     try await writer.expectMore(cluster)
 
-    writer.copies = 4
     try await cluster.start(3..<5, of: 5)
-    if isQuorum {
-      for n in 3..<5 { try await add(n, cluster) }
-    } else {
-      try await expectData(cluster, 3..<5)
-    }
+    try await expectVoters(cluster)
     // The current leader last.
     var left = [0, 1, 2]
     while !left.isEmpty {
       let leader = try await cluster.settle()
       let next = left.first { $0 != leader } ?? leader
       left.removeAll { $0 == next }
-      try await relist(next, of: 5, cluster)
+      try await restart(next, asOneOf: 5, cluster)
     }
     try await cluster.settle()
-    try await expectFive(cluster, isQuorum)
+    try await expectVoters(cluster)
+    try await expectFiveSentinels(cluster)
     try await writer.expectMore(cluster)
 
     // Removes one of the first three and one of the later two: the rest could not continue if the later ones did not
     // count.
     let first = try await cluster.settle()
     try await cluster.nodes[first].kill()
-    writer.copies = 3
     let second = try await cluster.settle()
     #expect(second != first)
     try await writer.expectMore(cluster)
     let third = second < 3 ? second : (0..<3).first { $0 != first } ?? 0
     try await cluster.nodes[third].kill()
-    writer.copies = 2
     try await cluster.settle()
     try await writer.expectMore(cluster)
 
@@ -66,71 +57,50 @@ import Testing
     try await ServerProcess.kill(cluster.nodes)
   }
 
-  @Test(arguments: ["async", "quorum"])
-  func `new members that have no data yet do not take over from the node that has them`(durability: String) async throws
-  {
-    let cluster = try await EmbeddedCluster(durability, members: 0, room: 3)
-    // A plain node that gives its replicas nothing for as long as this takes.
-    let lines = EmbeddedCluster.files + ["repl-diskless-sync-delay 600"]
-    cluster.nodes = [try await ServerProcess.start(.tern, configuration: lines, port: cluster.ports[0])]
+  @Test func `new members that have no data yet do not take over from the node that has them`() async throws {
+    let cluster = try await EmbeddedCluster(members: 0, room: 3)
+    cluster.nodes = [try await ServerProcess.start(.tern, configuration: EmbeddedCluster.files, port: cluster.ports[0])]
     #expect(try await cluster.nodes[0].ask("RPUSH", "written", "1", "2", "3").integerValue == 3)
     try await cluster.start(1..<3, of: 3)
-    for n in 1..<3 {
-      try await cluster.nodes[n].wait("a sentinel that sees the data", within: .seconds(60)) {
-        let master = try await cluster.askSentinel(n, "SENTINEL", "MASTER", "mymaster")
-        let words = master.elements?.map { $0.text ?? "" } ?? []
-        // INFO is complete once it contains the run id.
-        return words.contains { $0.count == 40 } ? nil : "\(words)"
+    func expectRefusals() async throws {
+      for node in cluster.nodes[1...] {
+        try await node.wait("a refusal", within: .seconds(60)) {
+          let reason: String = try await node.info()["tern_cluster_wait"]
+          return reason.contains("\(EmbeddedCluster.name(cluster.ports[0])) was not a member") ? nil : reason
+        }
       }
     }
-    // It is away for longer than it takes to elect another.
+    try await expectRefusals()
     try await cluster.nodes[0].kill()
-    try await cluster.nodes[1].wait("a refusal", within: .seconds(60)) {
-      if cluster.nodes[1...].contains(where: { $0.log.contains("is empty and has never been in sync with its master") })
-      {
-        return nil
-      }
-      let reason: String = try await cluster.nodes[1].info()["tern_cluster_wait"]
-      return durability == "quorum" && reason.contains("members answered and are trusted") ? nil : reason
-    }
+    try await expectRefusals()
     #expect(!cluster.nodes.contains { $0.log.contains("+switch-master") || $0.log.contains("is elected") })
-    let back = EmbeddedCluster.files + cluster.membership(0, of: 3) + ["repl-diskless-sync-delay 0"]
-    cluster.nodes[0] = try await cluster.nodes[0].restarted(configuration: back)
+    cluster.nodes[0] = try await cluster.nodes[0].restarted(configuration: cluster.membership(0, of: 3))
     try await cluster.settle()
     #expect(try await written(cluster) == [1, 2, 3])
     try await ServerProcess.kill(cluster.nodes)
   }
 
-  /// They follow, and have the earlier data.
-  private func expectData(_ cluster: EmbeddedCluster, _ places: Range<Int>) async throws {
-    for n in places { try await cluster.nodes[n].waitForInfo("master_link_status", "up", within: .seconds(60)) }
-  }
-
   /// Stops the node like a service, and starts it again with the first `count` nodes as members.
-  private func relist(_ n: Int, of count: Int, _ cluster: EmbeddedCluster) async throws {
+  private func restart(_ n: Int, asOneOf count: Int, _ cluster: EmbeddedCluster) async throws {
     let status = await cluster.nodes[n].stop(grace: .seconds(30))
     #expect(status == .exited(0), "\(cluster.nodes[n].log.suffix(3000))")
     cluster.nodes[n] = try await cluster.nodes[n].restarted(configuration: cluster.membership(n, of: count))
   }
 
-  /// Adds a new node on the leader, as soon as it has caught up.
-  private func add(_ n: Int, _ cluster: EmbeddedCluster) async throws {
-    let name = EmbeddedCluster.name(cluster.ports[n])
-    try await cluster.nodes[n].wait("to be a member", within: .seconds(60)) {
-      guard let leader = try await cluster.leader() else { return "nobody leads" }
-      let info = try await cluster.nodes[leader].info()
-      if info["tern_members"].split(separator: ",").contains(name[...]) { return nil }
-      let reply = try await cluster.nodes[leader].ask("TERN", "MEMBERS", "ADD", name)
-      return "\(reply)"
+  /// Waits until every node knows that all are voters.
+  private func expectVoters(_ cluster: EmbeddedCluster) async throws {
+    let count: Int = cluster.nodes.count
+    for node in cluster.nodes {
+      try await node.wait("\(count) voters", within: .seconds(60)) {
+        let info = try await node.info()
+        let hasAll: Bool = info["tern_members"].split(separator: ",").count == count
+        return hasAll && info["tern_copies"] == "\(count / 2 + 1)" && info["tern_trusted"] == "1" ? nil : info.text
+      }
     }
   }
 
-  private func expectFive(_ cluster: EmbeddedCluster, _ isQuorum: Bool) async throws {
+  private func expectFiveSentinels(_ cluster: EmbeddedCluster) async throws {
     for (n, node) in cluster.nodes.enumerated() {
-      if isQuorum {
-        try await node.waitForInfo("tern_members", cluster.ports.map(EmbeddedCluster.name).joined(separator: ","))
-        #expect(try await node.info()["tern_copies"] == "3")
-      }
       try await node.wait("five sentinels, of which three decide", within: .seconds(60)) {
         let reply = try await cluster.askSentinel(n, "SENTINEL", "MASTER", "mymaster")
         let words = reply.elements?.map { $0.text ?? "" } ?? []
@@ -156,29 +126,21 @@ import Testing
 private final class CountingWriter: Sendable {
   private struct State {
     var acknowledged: [Int] = []
-    var copies = 0
     var isOver = false
   }
   private final class Shared: Sendable { let state = Mutex(State()) }
   private let shared: Shared
   private let task: Task<Void, Never>
 
-  /// How many replicas must have a number before it counts; only for a write that waits for them.
-  var copies: Int {
-    get { shared.state.withLock { $0.copies } }
-    set { shared.state.withLock { $0.copies = newValue } }
-  }
-
-  /// - Parameter waits: whether to send WAIT for each number, since the reply alone promises nothing
-  init(_ ports: [Int], waits: Bool) {
+  init(_ ports: [Int]) {
     let shared = Shared()
     self.shared = shared
-    task = Task { await Self.run(ports, waits, shared) }
+    task = Task { await Self.run(ports, shared) }
   }
 
   deinit { task.cancel() }
 
-  private static func run(_ ports: [Int], _ waits: Bool, _ shared: Shared) async {
+  private static func run(_ ports: [Int], _ shared: Shared) async {
     var connection: RedisConnection?
     var place = 0
     var value = 0
@@ -192,11 +154,8 @@ private final class CountingWriter: Sendable {
         }
         connection = open
         value += 1
-        let copies = waits ? shared.state.withLock { $0.copies } : 0
         _ = try await open.command("RPUSH", "written", "\(value)")
-        var present: Int64 = 0
-        if copies > 0 { present = try await open.command("WAIT", "\(copies)", "1000").integerValue ?? 0 }
-        if present >= copies { shared.state.withLock { $0.acknowledged.append(value) } }
+        shared.state.withLock { $0.acknowledged.append(value) }
       } catch {
         connection = nil
         place = (place + 1) % ports.count

@@ -26,6 +26,8 @@ import Testing
     var found: ServerProcess = servers[0]
     try await found.wait("a leader", within: .seconds(90)) {
       for server in servers where try await ask(server.port, "SET", "k", "v") == "OK" {
+        // A follower passes writes on.
+        guard try await ask(server.port, "INFO", "replication").contains("role:master") else { continue }
         found = server
         return nil
       }
@@ -42,8 +44,7 @@ import Testing
     var servers: [ServerProcess] = []
     for port in first..<first + 3 {
       let lines: [String] = [
-        "appendonly yes", "tern-cluster mine", "tern-members \(members)", "tern-member 127.0.0.1:\(port)",
-        "tern-durability quorum",
+        "appendonly yes", "tern-cluster mine", "tern-join \(members)", "tern-member 127.0.0.1:\(port)",
         "tern-sentinel-port \(port + 3)", "tern-sentinel-down-after 2500", "tern-sentinel-failover-timeout 10000",
       ]
       servers.append(try await ServerProcess.start(.tern, configuration: Self.users + lines, port: port))

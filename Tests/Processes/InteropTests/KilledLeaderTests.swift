@@ -14,8 +14,7 @@ import Testing
       try MemberProcess(
         name: "m\(number)", port: port,
         configuration: [
-          "tern-cluster trio", "tern-members " + ports.map { "127.0.0.1:\($0)" }.joined(separator: " "),
-          "tern-durability quorum",
+          "tern-cluster trio", "tern-join " + ports.map { "127.0.0.1:\($0)" }.joined(separator: " "),
           "tern-sentinel-port \(port + 3)", "tern-sentinel-down-after 2500", "tern-sentinel-failover-timeout 10000",
           "save ''",
           "appendonly yes", "repl-diskless-sync-delay 0",

@@ -4,44 +4,31 @@ import TernEngine
 import TestSupport
 import Testing
 
-/// A group that grows from three members to five, loses two, and continues with three, with separate sentinels and a
-/// writer that counts.
+/// A group that grows from three members to five, loses two, and continues with three, with a writer that counts.
 @Suite(.long, .serialized, .timeLimit(.minutes(15))) struct MembershipTests {
   private struct Group {
     var nodes: [ServerProcess] = []
-    var sentinels: [ServerProcess] = []
-
-    static func lines(_ ports: [Int]) -> [String] {
-      let members = ports.map { "127.0.0.1:\($0)" }.joined(separator: " ")
-      return [
-        "tern-durability quorum", "tern-members \(members)", "save ''", "appendonly yes", "tern-quorum-timeout 3000",
-        "tern-elections sentinels",
-      ]
-    }
+    private let ports: [Int]
 
     init() async throws {
-      let first = try FreePorts.consecutive(3)
-      let ports = (0..<3).map { first + $0 }
-      for port in ports {
-        nodes.append(try await ServerProcess.start(.tern, configuration: Self.lines(ports), port: port))
-      }
-      for _ in 0..<3 {
-        sentinels.append(
-          try await ServerProcess.start(
-            .tern, as: .sentinel,
-            configuration: [
-              "sentinel monitor mymaster 127.0.0.1 \(ports[0]) 2", "sentinel down-after-milliseconds mymaster 2500",
-              "sentinel failover-timeout mymaster 10000",
-            ]))
-      }
+      ports = try FreePorts.find(3)
+      for port in ports { try await start(on: port) }
     }
+
+    private mutating func start(on port: Int) async throws {
+      let join = "tern-join " + ports.map { "127.0.0.1:\($0)" }.joined(separator: " ")
+      let lines = [join, "save ''", "appendonly yes", "tern-quorum-timeout 3000"]
+      nodes.append(try await ServerProcess.start(.tern, configuration: lines, port: port))
+    }
+
+    private func firstRunning() throws -> ServerProcess { try #require(nodes.first { $0.isRunning }) }
 
     /// The node that acknowledges writes, once all living members follow it. A member that missed the election causes
     /// another one.
     func leader() async throws -> ServerProcess {
       var found: ServerProcess?
       let living: [ServerProcess] = nodes.filter(\.isRunning)
-      try await sentinels[0].wait("a leader", within: .seconds(60)) {
+      try await firstRunning().wait("a leader", within: .seconds(60)) {
         var states: [(node: ServerProcess, state: String, epoch: String)] = []
         for node in living {
           let info = try await node.info()
@@ -60,30 +47,21 @@ import Testing
     /// Sends a command to the leader until the reply is accepted. On a busy machine the leader can change at any
     /// moment.
     func order(_ what: String, _ attempt: (ServerProcess) async throws -> String?) async throws {
-      try await sentinels[0].wait(what, within: .seconds(120)) { try await attempt(try await leader()) }
+      try await firstRunning().wait(what, within: .seconds(120)) { try await attempt(try await leader()) }
     }
 
-    /// A new node is started, follows the leader, and is added.
-    mutating func add() async throws {
-      let port = try FreePorts.consecutive(1)
-      let name = "127.0.0.1:\(port)"
-      let node = try await ServerProcess.start(.tern, configuration: Self.lines(nodes.map(\.port) + [port]), port: port)
-      var wasAdvised = false
-      try await order("the new member") { leader in
-        let reply = try await leader.ask("TERN", "MEMBERS", "ADD", name).text ?? ""
-        let info = try await leader.info()
-        if reply == "OK" || info["tern_members"].hasSuffix(name) { return nil }
-        // The refusal says what the new node has to do.
-        let epoch = info["tern_epoch"]
-        if reply.contains("TERN FOLLOW \(epoch) "), try await node.info()["tern_epoch"] != epoch {
-          wasAdvised = true
-          _ = try await node.ask("TERN", "FENCE", epoch)
-          _ = try await node.ask("TERN", "FOLLOW", epoch, "127.0.0.1", "\(leader.port)")
+    /// A new node is started, and follows the leader as a stand-by.
+    mutating func addStandby() async throws { try await start(on: FreePorts.one()) }
+
+    /// Waits until all running nodes know exactly these voters, and vouch for their data.
+    func expectVoters(_ ids: [String]) async throws {
+      for node in nodes where node.isRunning {
+        try await node.wait("the voters \(ids)", within: .seconds(60)) {
+          let info = try await node.info()
+          let voters: [String] = info["tern_members"].split(separator: ",").map(String.init)
+          return voters.sorted() == ids.sorted() && info["tern_trusted"] == "1" ? nil : info.text
         }
-        return reply
       }
-      #expect(wasAdvised)
-      nodes.append(node)
     }
 
     /// Appends the numbers that follow the list's last one. A write whose outcome is unknown is not applied twice.
@@ -108,19 +86,17 @@ import Testing
   @Test func `three members become five, two die, and three continue without a lost write`() async throws {
     var group = try await Group()
     try await group.write(upTo: 50)
-    try await group.add()
+    for _ in 0..<2 { try await group.addStandby() }
     try await group.write(upTo: 100)
-    try await group.add()
-    try await group.write(upTo: 150)
+    var ids: [Int: String] = [:]
     for node in group.nodes {
-      try await node.waitForInfo("tern_members", group.nodes.map { "127.0.0.1:\($0.port)" }.joined(separator: ","))
-      #expect(try await node.info()["tern_copies"] == "3")
+      ids[node.port] = try await node.info()["tern_member"]
+      #expect(try await node.ask("TERN", "MEMBERS").elements?.count == 3)
     }
-    try await group.order("a refusal to remove the leader") { leader in
-      #expect(try await leader.ask("TERN", "MEMBERS").elements?.count == 5)
-      let reply = try await leader.ask("TERN", "MEMBERS", "REMOVE", "127.0.0.1:\(leader.port)").text ?? ""
-      return reply.contains("cannot be removed") ? nil : reply
-    }
+    for node in group.nodes { #expect(try await node.ask("CONFIG", "SET", "tern-size", "5").text == "OK") }
+    try await group.write(upTo: 150)
+    try await group.expectVoters(Array(ids.values))
+    for node in group.nodes { #expect(try await node.info()["tern_copies"] == "3") }
 
     // Elections must count the later members.
     var dead: [Int] = []
@@ -131,24 +107,28 @@ import Testing
       try await group.write(upTo: written)
     }
     for port in dead {
+      let removed: String? = ids.removeValue(forKey: port)
+      let id: String = try #require(removed)
       try await group.order("the removal of \(port)") { leader in
-        let reply = try await leader.ask("TERN", "MEMBERS", "REMOVE", "127.0.0.1:\(port)")
-        return try await leader.info()["tern_members"].contains(":\(port)") ? "\(reply)" : nil
+        let reply = try await leader.ask("TERN", "MEMBERS", "REMOVE", id)
+        return try await leader.info()["tern_members"].contains(id) ? "\(reply)" : nil
       }
     }
     let alive = group.nodes.filter { !dead.contains($0.port) }
-    let names = alive.map { "127.0.0.1:\($0.port)" }.joined(separator: ",")
-    for node in alive { try await node.waitForInfo("tern_members", names) }
+    try await group.expectVoters(Array(ids.values))
 
     // One of three may be missing. A returning node knows the members from its files, not from its configuration.
     let leader = try await group.leader()
     let other = try #require(alive.first { $0.port != leader.port })
     #expect(await other.stop() == .exited(0))
     try await group.write(upTo: 300)
-    let version = try await group.leader().info()["tern_members_version"]
+    let expected = try await group.leader().info()
+    // Suspended, the others cannot tell it.
+    let running = alive.filter(\.isRunning)
+    for node in running { node.signal(SIGSTOP) }
     let back = try await other.restarted()
-    #expect(try await back.info()["tern_members"] == names)
-    #expect(try await back.info()["tern_members_version"] == version)
+    for field in ["tern_members", "tern_members_version"] { try await back.waitForInfo(field, expected[field]) }
+    for node in running { node.signal(SIGCONT) }
     group.nodes.append(back)
 
     var kept: [Int] = []
@@ -158,6 +138,6 @@ import Testing
       return reply.isError ? "\(reply)" : nil
     }
     #expect(kept == Array(0..<300))
-    try await ServerProcess.kill(group.sentinels + group.nodes.filter(\.isRunning))
+    try await ServerProcess.kill(group.nodes)
   }
 }

@@ -50,7 +50,9 @@ final class NodeTrio: Sendable {
         .tern, configuration: process == nil ? processLines : [], port: ports[0], in: folders[0], within: .seconds(60))
       return state.withLock { $0.process = process }
     }
-    var cluster = Tern.Node.Configuration.Cluster(name: "trio", members: members, sentinelPort: ports[n] + 3)
+    var cluster = Tern.Node.Configuration.Cluster.discovering(by: .names(members), name: "trio")
+    cluster.own = members[n]
+    cluster.sentinelPort = ports[n] + 3
     cluster.downAfter = .milliseconds(2500)
     cluster.failoverTimeout = .seconds(10)
     var configuration = Tern.Node.Configuration(
@@ -70,8 +72,7 @@ final class NodeTrio: Sendable {
   private var members: [String] { ports.map { "\(certificates == nil ? "127.0.0.1" : "localhost"):\($0)" } }
   private var processLines: [String] {
     [
-      "tern-cluster trio", "tern-members " + members.joined(separator: " "), "tern-durability quorum",
-      "tern-sentinel-port \(ports[0] + 3)",
+      "tern-cluster trio", "tern-join " + members.joined(separator: " "), "tern-sentinel-port \(ports[0] + 3)",
       "tern-sentinel-down-after 2500", "tern-sentinel-failover-timeout 10000", "save ''", "appendonly yes",
       // Among members with equal data the priority decides, and then the run id. With a high run id this one would
       // never lead.

@@ -6,7 +6,7 @@ import Testing
 
 /// Servers start from the files that earlier versions wrote: Tests/Compatibility/DataFiles/make.sh wrote them.
 @Suite(.long) struct OlderFilesTests {
-  private static let versions: [String] = [
+  static let versions: [String] = [
     "b95f921", "0161af38", "2de9dd34", "929bcfcd", "c48d2730", "ede58a99", "c7d93488",
   ]
   /// Those with users, mirrors and names.
@@ -76,23 +76,6 @@ import Testing
     let lines = ["dir \(directory.path)", "replicaof 127.0.0.1 7000"]
     let server = try await ServerProcess.start(.tern, configuration: lines, in: directory)
     #expect(try await server.info()["role"] == "master")
-    #expect(try await server.ask("DEBUG", "DIGEST").text == digest(directory))
-  }
-
-  @Test(arguments: versions) func `a member of a quorum keeps its promise and its data`(version: String) async throws {
-    let directory = try TemporaryDirectory(dataFiles: "\(version)/quorum")
-    // The test plays the sentinel.
-    let server = try await ServerProcess.start(
-      .tern, configuration: ["dir \(directory.path)", "tern-elections sentinels"], in: directory)
-    let status = try await server.info()
-    #expect(status["tern_promise"] == "5" && status["tern_history_epoch"] == "5", "\(status.text)")
-    #expect(status["tern_trusted"] == "1" && status["tern_state"] == "idle", "\(status.text)")
-    #expect(try await server.ask("TERN", "FENCE", "5").text?.hasPrefix("STALEEPOCH") == true)
-    let answer = try await server.ask("TERN", "FENCE", "6").elements ?? []
-    let numbers = answer.prefix(4).compactMap(\.integerValue)
-    try #require(numbers.count == 4)
-    #expect(
-      try await server.ask("TERN", "PROMOTE", "6", "\(numbers[0])", "\(numbers[1])", "\(numbers[3])").text == "OK")
     #expect(try await server.ask("DEBUG", "DIGEST").text == digest(directory))
   }
 
@@ -300,14 +283,16 @@ import Testing
     #expect(status["tern_trusted"] == "0" && status["tern_owed"].contains(owed), "\(status.text)")
   }
 
+  /// `FixedListTests` check how the removed directives are refused.
   @Test(arguments: laterVersions) func `all commands and directives still exist`(version: String) async throws {
+    let removed: Set<String> = ["tern-members", "tern-copies", "tern-elections"]
     let names: TemporaryDirectory = try TemporaryDirectory(dataFiles: "\(version)/names")
     let server: ServerProcess = try await ServerProcess.start(.tern)
     for (file, question) in [("commands", ["COMMAND", "LIST"]), ("directives", ["CONFIG", "GET", "*"])] {
       let recorded: [String] = String(decoding: try names.read(file), as: UTF8.self).split(separator: "\n").map(
         String.init)
       let present: [String] = try await server.ask(question).elements?.compactMap(\.text) ?? []
-      #expect(recorded.count > 100 && Set(recorded).subtracting(present) == [])
+      #expect(recorded.count > 100 && Set(recorded).subtracting(present) == removed.intersection(recorded))
     }
   }
 }

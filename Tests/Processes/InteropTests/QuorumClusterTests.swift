@@ -4,74 +4,66 @@ import TernEngine
 import TestSupport
 import Testing
 
-/// Three real processes with `tern-durability quorum`, elected by hand: the commands of a sentinel, one by one.
-@Suite(.long, .serialized) struct QuorumClusterTests {
+/// Three real processes with `tern-join` that are killed, suspended and stopped.
+@Suite(.long, .serialized, .timeLimit(.minutes(10))) struct QuorumClusterTests {
   /// The processes, by index; one is replaced when it starts again.
   final class Group {
     var servers: [ServerProcess] = []
-    let ports: [Int]
 
     init(_ lines: [String] = []) async throws {
-      let first = try FreePorts.consecutive(3)
-      ports = (0..<3).map { first + $0 }
-      let members = ports.map { "127.0.0.1:\($0)" }.joined(separator: " ")
+      let ports = try FreePorts.find(3)
+      let join = "tern-join " + ports.map { "127.0.0.1:\($0)" }.joined(separator: " ")
+      // Without forwarding, each reply comes from the member that was asked.
+      let configuration = [join, "save \"\"", "tern-quorum-timeout 2000", "tern-forward no"] + lines
       for port in ports {
-        servers.append(
-          try await ServerProcess.start(
-            .tern,
-            configuration: [
-              "tern-durability quorum", "tern-members \(members)", "save \"\"", "tern-quorum-timeout 2000",
-              "tern-elections sentinels",
-            ] + lines,
-            port: port))
+        servers.append(try await ServerProcess.start(.tern, configuration: configuration, port: port))
       }
     }
 
-    struct Answer {
-      let index: Int
-      let values: [Int64]
-      var isTrusted: Bool { values[2] == 1 }
-    }
-
-    func fence(_ epoch: Int, _ asked: [Int]) async throws -> [Answer] {
-      var answers: [Answer] = []
-      for index in asked {
-        let reply = try await servers[index].ask("TERN", "FENCE", "\(epoch)")
-        guard let values = reply.elements?.compactMap(\.integerValue), values.count >= 7 else {
-          throw TestFailure("TERN FENCE \(epoch) of \(index): \(reply)")
-        }
-        answers.append(Answer(index: index, values: values))
+    /// Waits until one of these members leads, and the others follow it and are trusted.
+    func leader(among asked: [Int] = [0, 1, 2]) async throws -> ServerProcess {
+      var found: ServerProcess?
+      try await servers[asked[0]].wait("a leader", within: .seconds(60)) {
+        var states: [InfoFields] = []
+        for index in asked { states.append(try await servers[index].info()) }
+        let followers = states.count { $0["tern_state"] == "follower" && $0["master_link_status"] == "up" }
+        guard let at = states.firstIndex(where: { $0["tern_state"] == "leader" }), followers == asked.count - 1,
+          states.allSatisfy({ $0["tern_trusted"] == "1" && $0["tern_history_epoch"] == states[at]["tern_epoch"] }),
+          try await servers[asked[at]].ask("SET", "probe", "1").text == "OK"
+        else { return states.map(\.text).joined(separator: "\n") }
+        found = servers[asked[at]]
+        return nil
       }
-      return answers
+      return try #require(found)
     }
 
-    /// The whole way of a failover; returns the leader.
+    /// Sends the commands one by one to the leader, and returns the replies. On a busy machine the leader can change at
+    /// any moment, so a command that fails is repeated.
     @discardableResult
-    func elect(_ epoch: Int, among asked: [Int] = [0, 1, 2]) async throws -> ServerProcess {
-      let answers = try await fence(epoch, asked)
-      let trusted = answers.filter(\.isTrusted)
-      guard trusted.count >= 2 || answers.count == 3 else { throw TestFailure("too few are trusted: \(answers)") }
-      let pool = trusted.count >= 2 ? trusted : answers
-      guard
-        let winner = pool.max(by: { ($0.values[0], $0.values[1], -$0.index) < ($1.values[0], $1.values[1], -$1.index) })
-      else {
-        throw TestFailure("nobody answered")
+    func run(_ commands: [[String]], among asked: [Int] = [0, 1, 2]) async throws -> [String?] {
+      var replies: [String?] = []
+      try await servers[asked[0]].wait("\(commands.count) replies", within: .seconds(120)) {
+        let connection = try await leader(among: asked).connect()
+        for command in commands.dropFirst(replies.count) {
+          guard let reply = try await connection.pipeline([command]).first else { return "no reply" }
+          guard !reply.isError else { return "\(reply)" }
+          replies.append(reply.text)
+        }
+        return nil
       }
-      let v = winner.values
-      let reply = try await servers[winner.index].ask("TERN", "PROMOTE", "\(epoch)", "\(v[0])", "\(v[1])", "\(v[3])")
-      guard reply.text == "OK" else { throw TestFailure("TERN PROMOTE: \(reply)") }
-      for index in asked where index != winner.index { try await follow(index, epoch, ports[winner.index]) }
-      for index in asked where index != winner.index { try await servers[index].waitForInfo("tern_state", "follower") }
-      return servers[winner.index]
+      return replies
     }
 
-    func follow(_ index: Int, _ epoch: Int, _ port: Int) async throws {
-      let reply = try await servers[index].ask("TERN", "FOLLOW", "\(epoch)", "127.0.0.1", "\(port)")
-      guard reply.text == "OK" else { throw TestFailure("TERN FOLLOW: \(reply)") }
+    func write(_ count: Int) async throws { try await run((0..<count).map { ["SET", "key:\($0)", "\($0)"] }) }
+
+    func expectWritten(_ count: Int, among asked: [Int] = [0, 1, 2]) async throws {
+      let values = try await run((0..<count).map { ["GET", "key:\($0)"] }, among: asked)
+      #expect(values == (0..<count).map { "\($0)" })
     }
 
-    func index(of server: ServerProcess) -> Int { ports.firstIndex(of: server.port) ?? 0 }
-    func others(_ server: ServerProcess) -> [Int] { [0, 1, 2].filter { ports[$0] != server.port } }
+    func restart(_ index: Int) async throws { servers[index] = try await servers[index].restarted() }
+    func index(of server: ServerProcess) -> Int { servers.firstIndex { $0.port == server.port } ?? 0 }
+    func others(_ server: ServerProcess) -> [Int] { [0, 1, 2].filter { servers[$0].port != server.port } }
     func end() async throws { try await ServerProcess.kill(servers) }
   }
 
@@ -80,25 +72,21 @@ import Testing
     async throws
   {
     let group = try await Group()
-    let first = try await group.elect(1)
-    var acknowledged: [String] = []
-    let writer = try await first.connect()
-    for i in 0..<300 where try await writer.command("SET", "key:\(i)", "\(i)").text == "OK" {
-      acknowledged.append("\(i)")
-    }
-    #expect(acknowledged.count == 300)
+    try await group.write(300)
+    let first = try await group.leader()
     try await first.kill()
-    let second = try await group.elect(2, among: group.others(first))
-    let reader = try await second.connect()
-    for i in acknowledged { #expect(try await reader.command("GET", "key:\(i)").text == i) }
-    #expect(try await reader.command("SET", "more", "1").text == "OK")
+    let others = group.others(first)
+    try await group.expectWritten(300, among: others)
+    try await group.run([["SET", "more", "1"]], among: others)
 
+    // It cannot catch up while the others are suspended.
+    for other in others { group.servers[other].signal(SIGSTOP) }
     let index = group.index(of: first)
-    group.servers[index] = try await first.restarted()
+    try await group.restart(index)
     #expect(try await group.servers[index].info()["tern_state"] == "idle")
     #expect(try await group.servers[index].info()["tern_trusted"] == "0")
     #expect(try await group.servers[index].ask("GET", "more").text?.hasPrefix("NOLEADER") == true)
-    try await group.follow(index, 2, second.port)
+    for other in others { group.servers[other].signal(SIGCONT) }
     try await group.servers[index].waitForInfo("tern_trusted", "1")
     try await group.end()
   }
@@ -107,40 +95,37 @@ import Testing
     async throws
   {
     let group = try await Group()
-    let first = try await group.elect(1)
+    try await group.run([["SET", "register", "old"]])
+    let first = try await group.leader()
     let old = try await first.connect(commandTimeout: .seconds(20))
-    #expect(try await old.command("SET", "register", "old").text == "OK")
     first.signal(SIGSTOP)
-    let second = try await group.elect(2, among: group.others(first))
-    #expect(try await second.ask("SET", "register", "new").text == "OK")
+    let others = group.others(first)
+    try await group.run([["SET", "register", "new"]], among: others)
     // These requests stay in the sockets while it is suspended.
     async let read = old.pipeline([["GET", "register"]])
     let other = try await RedisConnection.connect(to: first.endpoint, commandTimeout: .seconds(20))
     async let write = other.pipeline([["SET", "register", "mine"]])
     try await Task.sleep(for: .milliseconds(200))
     first.signal(SIGCONT)
-    try await group.follow(group.index(of: first), 2, second.port)
-    let (answerToRead, answerToWrite) = try await (read, write)
-    #expect(answerToRead.allSatisfy { $0.isError }, "\(answerToRead)")
+    // It may also disconnect its clients when it loses its role.
+    let answerToRead: [RESPValue] = (try? await read) ?? []
+    let answerToWrite: [RESPValue] = (try? await write) ?? []
+    #expect(answerToRead.allSatisfy { $0.isError || $0.text == "new" }, "\(answerToRead)")
     #expect(answerToWrite.allSatisfy { $0.isError }, "\(answerToWrite)")
-    try await first.waitForInfo("tern_state", "follower")
-    #expect(try await second.ask("GET", "register").text == "new")
+    #expect(try await group.run([["GET", "register"]]) == ["new"])
     try await group.end()
   }
 
   @Test func `with a log that is synced before each acknowledgement, all may die at once`() async throws {
     let group = try await Group(["appendonly yes", "appendfsync always"])
-    let first = try await group.elect(1)
-    let writer = try await first.connect()
-    for i in 0..<100 { #expect(try await writer.command("SET", "key:\(i)", "\(i)").text == "OK") }
-    for server in group.servers { try await server.kill() }
-    for i in 0..<3 { group.servers[i] = try await group.servers[i].restarted() }
+    try await group.write(100)
+    for server in group.servers { try await server.waitForTrustOnDisk() }
+    try await group.end()
     // Two are enough, since both still have everything that they acknowledged.
-    let answers = try await group.fence(2, [0, 1])
-    #expect(answers.allSatisfy { $0.isTrusted && $0.values[0] == 1 }, "\(answers.map(\.values))")
-    let leader = try await group.elect(3)
-    for i in 0..<100 { #expect(try await leader.ask("GET", "key:\(i)").text == "\(i)") }
-    let info = try await leader.info("stats")
+    for index in [0, 1] { try await group.restart(index) }
+    try await group.expectWritten(100, among: [0, 1])
+    try await group.restart(2)
+    let info = try await group.leader().info("stats")
     #expect(
       info["sync_full"] == "0" && info["sync_partial_ok"] != "0",
       "a restart with a log goes on with a partial resync: \(info.text)")
@@ -148,71 +133,18 @@ import Testing
   }
 
   @Test func `a clean end is trusted at the next start, and continues with the same data`() async throws {
-    let group = try await Group(["appendonly yes"])
-    let first = try await group.elect(1)
-    for i in 0..<20 { #expect(try await first.ask("SET", "key:\(i)", "\(i)").text == "OK") }
-    for server in group.servers where server.port != first.port { await server.stop() }
+    let group = try await Group(["appendonly yes", "appendfsync everysec"])
+    try await group.write(20)
+    let first = try await group.leader()
+    let others = group.others(first)
+    for index in others { await group.servers[index].stop() }
     await first.stop()
-    for i in 0..<3 { group.servers[i] = try await group.servers[i].restarted() }
-    for server in group.servers { #expect(try await server.info()["tern_trusted"] == "1") }
-    let leader = try await group.elect(2)
-    #expect(try await leader.ask("GET", "key:19").text == "19")
-    try await group.end()
-  }
-
-  @Test func `with real Sentinels alone, members behave as Redis does, and a fence ends that`() async throws {
-    let group = try await Group(["appendonly yes"])
-    // Like an operator who starts with Redis's own tools.
-    #expect(try await group.servers[0].ask("REPLICAOF", "NO", "ONE").text == "OK")
-    for index in [1, 2] { try await group.servers[index].follow(group.ports[0]) }
-    #expect(try await group.servers[0].ask("SET", "before", "1").text == "OK")
-    let settings = [
-      "sentinel monitor mymaster 127.0.0.1 \(group.ports[0]) 1", "sentinel down-after-milliseconds mymaster 1000",
-      "sentinel failover-timeout mymaster 10000",
-    ]
-    let sentinel = try await ServerProcess.start(.redis, as: .sentinel, configuration: settings)
-    try await sentinel.wait("two replicas", within: .seconds(30)) {
-      let replicas = try await sentinel.ask("SENTINEL", "REPLICAS", "mymaster").elements ?? []
-      return replicas.count == 2 ? nil : "\(replicas.count)"
-    }
-    for index in [1, 2] {
-      try await group.servers[index].wait("what was written", within: .seconds(10)) {
-        let reply = try await group.servers[index].ask("GET", "before")
-        return reply.text == "1" ? nil : "\(reply)"
-      }
-    }
-    try await group.servers[0].kill()
-    try await sentinel.wait("another primary", within: .seconds(40)) {
-      let address = try await sentinel.ask("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster").elements ?? []
-      return address.last?.text == "\(group.ports[0])" ? "\(address)" : nil
-    }
-    let reply = try await sentinel.ask("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster")
-    let port = try #require(Int(reply.elements?.last?.text ?? ""))
-    let chosen = try #require(group.ports.firstIndex(of: port))
-    let (second, third) = (group.servers[chosen], group.servers[3 - chosen])
-    try await second.wait("writes", within: .seconds(20)) {
-      let reply = try await second.ask("SET", "after", "2")
-      return reply.text == "OK" ? nil : "\(reply)"
-    }
-    #expect(try await second.info().text.contains("tern_mixed_company:"))
-    try await third.wait("the new primary's data", within: .seconds(30)) {
-      let reply = try await third.ask("GET", "after")
-      return reply.text == "2" ? nil : "\(reply)"
-    }
-    #expect(try await third.ask("GET", "before").text == "1")
-    // The old one returns, and the Sentinel makes it a replica.
-    group.servers[0] = try await group.servers[0].restarted()
-    let first = group.servers[0]
-    try await first.wait("the new primary's data", within: .seconds(40)) {
-      let reply = try await first.ask("GET", "after")
-      return reply.text == "2" ? nil : "\(reply)"
-    }
-    try await sentinel.kill()
-    // Now a sentinel of Tern's would be started.
-    let leader = try await group.elect(1)
-    #expect(try await leader.ask("SET", "quorum", "3").text == "OK")
-    #expect(try await leader.ask("GET", "after").text == "2")
-    for server in group.servers { #expect(try await !server.info().text.contains("tern_mixed_company:")) }
+    // Alone, it cannot have become trusted by catching up.
+    try await group.restart(group.index(of: first))
+    try await group.servers[group.index(of: first)].waitForInfo("tern_trusted", "1")
+    // Two members elect a leader only if both are trusted.
+    try await group.restart(others[0])
+    try await group.expectWritten(20, among: [group.index(of: first), others[0]])
     try await group.end()
   }
 }

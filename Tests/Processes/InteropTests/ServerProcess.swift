@@ -85,7 +85,6 @@ final class ServerProcess: Sendable {
     try (lines + configuration).joined(separator: "\n").appending("\n").write(
       toFile: file, atomically: true, encoding: .utf8)
 
-    let leavesElections = (lines + configuration).contains { $0.contains("tern-elections sentinels") }
     // The log of an earlier start in this directory.
     let logged = (try? String(contentsOfFile: directory.file("log"), encoding: .utf8))?.count ?? 0
     let server = try ServerProcess(
@@ -111,7 +110,7 @@ final class ServerProcess: Sendable {
             if server.log.dropFirst(logged).contains("Ready to accept connections") { break }
             try await Task.sleep(for: .milliseconds(100))
           }
-          return leavesElections ? try await server.storedStart() : .done(true)
+          return .done(true)
         } catch let error as RedisClientError {
           return .missing(error.message)
         }
@@ -120,12 +119,6 @@ final class ServerProcess: Sendable {
       throw TestFailure("\(error)\n\(program.rawValue) \(file) wrote:\n\(server.log)")
     }
     return server
-  }
-
-  /// A member answers clients before its start is on disk, but refuses the commands of an election until then.
-  private func storedStart() async throws -> Attempt<Bool> {
-    let reason = try await connect().send("TERN", "READY").text ?? ""
-    return reason.contains("is loading its data") ? .missing(reason) : .done(true)
   }
 
   /// A server that refuses the command, or asks for a password, is running.

@@ -151,10 +151,10 @@ private struct Kitchen {
   }
 
   @Test func `with tern-record-rules, no command of a client breaks a rule`() async throws {
-    let trio = try await VirtualTrio(forwardsWrites: true, discovers: true)
+    let trio = try await VirtualTrio(forwardsWrites: true)
     let leader = try await trio.leader()
     let kitchens = try trio.all.map(Kitchen.init)
-    for kitchen in kitchens { try kitchen.expect(["AUTH secret": "OK", "CONFIG SET tern-record-rules yes": "OK"]) }
+    for kitchen in kitchens { try kitchen.expect(["CONFIG SET tern-record-rules yes": "OK"]) }
     let (first, twin) = ("{'id':1,'mail':'a'}", "{'id':3,'mail':'a'}")
     for number in [leader, (leader + 1) % 3] {
       let kitchen = kitchens[number]

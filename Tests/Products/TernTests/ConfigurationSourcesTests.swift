@@ -21,10 +21,9 @@ import Testing
       "TERN_PORT": " 7001 ", "TERN_ADDRESSES": "127.0.0.1, ::1", "TERN_UNIX_SOCKET": "/tmp/s", "TERN_DIRECTORY": "data",
       "TERN_PERSISTENCE": "everysec", "TERN_PASSWORD": "secret", "TERN_LEADER_TIMEOUT_MILLISECONDS": "250",
       "TERN_METRICS_LABEL": "a",
-      "TERN_TEXT": "maxmemory 1mb", "TERN_FILE": "redis.conf", "TERN_CLUSTER_MEMBERS": "a:1 b:2,c:3",
+      "TERN_TEXT": "maxmemory 1mb", "TERN_FILE": "redis.conf", "TERN_CLUSTER_JOIN": "a:1 b:2,c:3",
       "TERN_CLUSTER_NAME": "main",
       "TERN_CLUSTER_OWN": "b:2", "TERN_CLUSTER_QUORUM": "2", "TERN_CLUSTER_SENTINEL_PORT": "9000",
-      "TERN_CLUSTER_DURABILITY": "async",
       "TERN_CLUSTER_DOWN_AFTER_MILLISECONDS": "1500", "TERN_CLUSTER_FAILOVER_TIMEOUT_MILLISECONDS": "9000",
     ])
     #expect(
@@ -34,8 +33,10 @@ import Testing
     #expect(configuration.password == "secret" && configuration.leaderTimeout == .milliseconds(250))
     #expect(
       configuration.metricsLabel == "a" && configuration.text == "maxmemory 1mb" && configuration.file == "redis.conf")
-    var cluster = Node.Configuration.Cluster(
-      name: "main", members: ["a:1", "b:2", "c:3"], quorum: 2, own: "b:2", sentinelPort: 9000, durability: .async)
+    var cluster = Node.Configuration.Cluster.discovering(by: .names(["a:1", "b:2", "c:3"]), name: "main")
+    cluster.quorum = 2
+    cluster.own = "b:2"
+    cluster.sentinelPort = 9000
     cluster.downAfter = .milliseconds(1500)
     cluster.failoverTimeout = .seconds(9)
     #expect(configuration.cluster == cluster)
@@ -45,14 +46,27 @@ import Testing
     let folder = FileManager.default.temporaryDirectory.appending(path: "tern-\(UUID())")
     defer { try? FileManager.default.removeItem(at: folder) }
     var configuration = Node.Configuration(
-      port: 6379, directory: folder.path, cluster: .init(name: "main", members: ["a", "b", "c"], own: "a"))
+      port: 6379, directory: folder.path, cluster: .discovering(by: .names(["a", "b", "c"])))
     #expect { try Node(configuration: configuration) } throws: {
       ($0 as? TernError)?.code == .configuration && "\($0)".contains("protected-mode no")
     }
     configuration.password = "secret"
     _ = try Node(configuration: configuration)
-    configuration.cluster?.durability = .disk
-    #expect { try Node(configuration: configuration) } throws: { ($0 as? TernError)?.code == .configuration }
+  }
+
+  @Test(arguments: [("a:1 b:2,c:3", "a:1,b:2,c:3", 3), ("a", "a", 1), ("a,b", "a,b", 3), ("a,b,c,d", "a,b,c,d", 3)])
+  func `a fixed list of members is refused with the variables that replace it`(list: String, join: String, size: Int)
+    throws
+  {
+    let error = try #require(throws: TernError.self) {
+      try Node.Configuration(environment: ["TERN_CLUSTER_MEMBERS": list])
+    }
+    #expect(error.code == .configuration)
+    var printed: [String: String] = [:]
+    for line in error.message.matches(of: #/\n +(TERN_\w+)=(\S+)/#) { printed[String(line.1)] = String(line.2) }
+    #expect(printed == ["TERN_CLUSTER_JOIN": join, "TERN_CLUSTER_SIZE": "\(size)"], "\(error)")
+    let names: [String] = join.split(separator: ",").map(String.init)
+    #expect(try Node.Configuration(environment: printed).cluster == .discovering(by: .names(names), size: size))
   }
 
   @Test func `missing settings keep their defaults`() throws {
@@ -68,8 +82,8 @@ import Testing
     ["TERN_PORT": "many"], ["TERN_PERSISTENCE": "often"], ["TERN_REPLICA_OF": "nowhere"], ["TERN_REPLICA_OF": ":6379"],
     ["TERN_CLUSTER_JOIN": "a", "TERN_CLUSTER_FORWARD": "maybe"],
     ["TERN_CLUSTER_JOIN": "a", "TERN_CLUSTER_SIZE": "many"],
-    ["TERN_CLUSTER_MEMBERS": "a:1", "TERN_CLUSTER_DURABILITY": "some"],
-    ["TERN_CLUSTER_MEMBERS": "a:1", "TERN_CLUSTER_QUORUM": ""],
+    ["TERN_CLUSTER_JOIN": "a:1", "TERN_CLUSTER_MEMBERS": "a:1"],
+    ["TERN_CLUSTER_JOIN": "a:1", "TERN_CLUSTER_QUORUM": ""],
   ])
   func `a value that means nothing is an error`(environment: [String: String]) {
     #expect { try Node.Configuration(environment: environment) } throws: { ($0 as? TernError)?.code == .configuration }
@@ -81,14 +95,15 @@ import Testing
         provider: InMemoryProvider(values: [
           "tern.port": 7001, "tern.addresses": .init(.stringArray(["127.0.0.1", "::1"]), isSecret: false),
           "tern.persistence": "everysec",
-          "tern.directory": "data", "tern.leaderTimeoutMilliseconds": "250", "tern.cluster.members": "a:1 b:2,c:3",
+          "tern.directory": "data", "tern.leaderTimeoutMilliseconds": "250", "tern.cluster.join": "a:1 b:2,c:3",
           "tern.cluster.own": "b:2",
         ]))
       let configuration = try Node.Configuration(reader: reader.scoped(to: "tern"))
       #expect(configuration.port == 7001 && configuration.addresses == ["127.0.0.1", "::1"])
       #expect(configuration.persistence == .appendOnly(.everySecond) && configuration.directory == "data")
       #expect(configuration.leaderTimeout == .milliseconds(250), "a number may be a text")
-      #expect(configuration.cluster?.members == ["a:1", "b:2", "c:3"] && configuration.cluster?.own == "b:2")
+      #expect(configuration.cluster?.discovery == .names(["a:1", "b:2", "c:3"]))
+      #expect(configuration.cluster?.own == "b:2")
       #expect(try Node.Configuration(reader: reader).port == nil, "they stand below 'tern'")
       let wrong = ConfigReader(provider: InMemoryProvider(values: ["port": "many"]))
       #expect { try Node.Configuration(reader: wrong) } throws: { ($0 as? TernError)?.code == .configuration }

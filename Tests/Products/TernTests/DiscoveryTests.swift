@@ -278,10 +278,8 @@ import VirtualClock
     #expect(try Node.Configuration(environment: variables).cluster == cluster)
   }
 
-  @Test func `a member of a fixed list cannot do without its vote`() {
-    let variables = [
-      "TERN_PORT": "7001", "TERN_CLUSTER_MEMBERS": "127.0.0.1:7001,127.0.0.1:7002", "TERN_CLUSTER_VOTES": "no",
-    ]
+  @Test func `a node without a cluster cannot do without its vote`() {
+    let variables = ["TERN_PERSISTENCE": "none", "TERN_TEXT": "tern-votes no"]
     let error = #expect(throws: TernError.self) { try Node(configuration: .init(environment: variables)) }
     #expect(error?.message.contains("without a vote") == true)
   }

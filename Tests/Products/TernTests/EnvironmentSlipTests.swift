@@ -92,7 +92,8 @@ import Testing
     for typed in [path + "\r", "\"\(path)\"\r\n", " '\(path)'"] {
       #expect(try Node.Configuration(environment: ["TERN_DIRECTORY": typed]).directory == path)
     }
-    #expect(try Node.Configuration(environment: ["TERN_CLUSTER_MEMBERS": "'a','b'\r"]).cluster?.members == ["a", "b"])
+    let joining: Node.Configuration = try .init(environment: ["TERN_CLUSTER_JOIN": "'a','b'\r"])
+    #expect(joining.cluster?.discovery == .names(["a", "b"]))
     try FileManager.default.createDirectory(atPath: path + "\r", withIntermediateDirectories: false)
     let kept: Node.Configuration = try .init(environment: ["TERN_DIRECTORY": path + "\r", "TERN_PASSWORD": "hidden\n"])
     #expect(kept.directory == path + "\r" && kept.password == "hidden\n")

@@ -6,7 +6,7 @@ import VirtualClock
 
 @Suite(.timeLimit(.minutes(3))) struct SeatTests {
   @Test func `two voters that the program has stopped continue without the third`() async throws {
-    let trio = try await VirtualTrio(discovers: true)
+    let trio = try await VirtualTrio()
     let leader = try await trio.leader()
     try await trio.clock.wait(for: "three voters") { try trio[leader]?.health.tolerance == 1 }
     try await trio[leader]?.keyspace.set("k", 1)

@@ -19,7 +19,7 @@ import Testing
   @Test func `a member of a cluster is refused, also before its start`() throws {
     let directory = try TemporaryDirectory()
     var configuration = Node.Configuration(port: 7001, directory: directory.path)
-    configuration.cluster = .init(name: "shop", members: ["127.0.0.1:7001", "127.0.0.1:7002", "127.0.0.1:7003"])
+    configuration.cluster = .discovering(by: .names(["127.0.0.1:7001", "127.0.0.1:7002", "127.0.0.1:7003"]))
     let node = try Node(configuration: configuration)
     #expect(#expect(throws: TernError.self) { try node.standalone() }?.message.contains("member of a cluster") == true)
   }

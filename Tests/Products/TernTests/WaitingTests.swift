@@ -3,6 +3,7 @@ import Tern
 import TernEngine
 import TestSupport
 import Testing
+import VirtualClock
 
 /// Commands that wait, and a feed that two wait for.
 @Suite(.serialized, .timeLimit(.minutes(5))) struct WaitingTests {
@@ -91,59 +92,14 @@ import Testing
 
   // MARK: quorum
 
-  private func member(_ name: String, _ folder: TemporaryFolder) throws -> Node {
-    let text = """
-      tern-durability quorum
-      tern-forward no
-      tern-members a:1 b:2
-      tern-member \(name)
-      tern-quorum-timeout 500
-      tern-election-timeout 600000
-      tern-elections sentinels
-      repl-diskless-sync-delay 0
-      """
-    return try started(.init(port: 0, directory: folder.path, text: text))
-  }
-
-  /// Does a sentinel's work by hand.
-  private func elect(_ leader: Node, over follower: Node) throws {
-    let port = try #require(leader.port)
-    let first = try TestClient(port: port)
-    let second = try TestClient(port: try #require(follower.port))
-    let answer = try fence(first)
-    _ = try fence(second)
-    #expect(
-      try first.command("TERN", "PROMOTE", "1", "\(answer[0])", "\(answer[1])", "\(answer[3])").text
-        == "OK")
-    #expect(try second.command("TERN", "FOLLOW", "1", "127.0.0.1", "\(port)").text == "OK")
-  }
-
-  private func fence(_ client: TestClient) throws -> [Int64] {
-    var answer = try client.command("TERN", "FENCE", "1")
-    // Until the member's start is on its disk.
-    while answer.text?.hasPrefix("LOADING") == true {
-      Thread.sleep(forTimeInterval: 0.005)
-      answer = try client.command("TERN", "FENCE", "1")
-    }
-    let numbers = answer.elements?.map { $0.integerValue ?? -1 } ?? []
-    try #require(numbers.count == 17, "\(answer)")
-    return numbers
-  }
-
   @Test func `elements that a waiting command returns are held by the quorum, or the outcome is unknown`() async throws
   {
-    let folders = [TemporaryFolder(), TemporaryFolder()]
-    defer { withExtendedLifetime(folders) {} }
-    let leader = try member("a:1", folders[0])
-    defer { leader.stop() }
-    let follower = try member("b:2", folders[1])
-    defer { follower.stop() }
-    try elect(leader, over: follower)
-    try await waitUntil("no quorum") {
-      await failure { try await leader.keyspace.with(durability: .quorum).transaction { try $0.set("ready", 1) } }
-        == nil
-    }
-    // Woken up, and served at once. A quorum of two is both.
+    // The leader keeps its role when it has lost its quorum.
+    let trio = try await VirtualTrio(text: "tern-quorum-timeout 500\ntern-election-timeout 600000")
+    let number = try await trio.leader()
+    let (leader, follower) = (try #require(trio[number]), try #require(trio[(number + 1) % 3]))
+    await trio.stop((number + 2) % 3)
+    // Woken up, and served at once. The quorum needs both of the remaining members.
     let woken = Task { try await leader.keyspace.blpop(keys: ["jobs"], timeout: 0) }
     try await waitForWaiters(1, of: leader)
     try leader.localData.rpush("jobs", elements: ["a"])
@@ -153,7 +109,7 @@ import Testing
     #expect(try await leader.keyspace.blpop(keys: ["jobs"], timeout: 0)?.value == "b")
     #expect(try !follower.localData.exists("jobs"))
 
-    follower.stop()
+    await trio.stop((number + 1) % 3)
     #expect(try await leader.keyspace.blpop(keys: ["none"], timeout: 0.05) == nil)
     // A client's write is made without a quorum, and reported as uncertain.
     let client = try TestClient(port: try #require(leader.port))
@@ -163,6 +119,7 @@ import Testing
     // The error never claims that nothing was taken when something was.
     let left = try leader.localData.llen("jobs")
     #expect(error.isOutcomeUnknown || left == 1, "\(error)")
+    await trio.stopAll()
   }
 
   // MARK: a feed

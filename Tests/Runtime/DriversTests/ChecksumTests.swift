@@ -13,18 +13,16 @@ import Testing
 @Suite struct ChecksumTests {
   private static let now: Int64 = 1_700_000_000_000
   private static let increment: String = "/data/appendonlydir/appendonly.aof.2.incr.aof"
+  private static let member: MemberName = "0123456789ab"
   private static let seal: String = "/data/appendonlydir/.appendonly.aof.seal"
 
   private static func configure(_ configuration: inout Configuration, isMember: Bool = false) {
     configuration.appendonly = true
     configuration.appendfsync = .always
-    guard isMember,
-      let member = try? Configuration.parse(
-        "tern-durability quorum\ntern-members a:1 b:1 c:1\ntern-member a:1".utf8, environment: .init())
-    else { return }
-    (configuration.ternDurability, configuration.ternMembers, configuration.ternMember) = (
-      .quorum, member.ternMembers, member.ternMember
-    )
+    guard isMember, let member = try? Configuration.parse("tern-join service".utf8, environment: .init()) else {
+      return
+    }
+    configuration.membership = member.membership
   }
 
   /// Files with a base and several blocks, and the digest after each write since the base.
@@ -98,7 +96,7 @@ import Testing
     try disk.write(seal, to: "/data/.appendonlydir.appendonly.aof.seal")
     var promise: QuorumPromise = QuorumPromise()
     (promise.epoch, promise.acknowledgesDisk) = (3, true)
-    try disk.write(QuorumState.encode(promise, member: "a:1"), to: "/data/tern-quorum.state")
+    try disk.write(QuorumState.encode(promise, member: Self.member), to: "/data/tern-quorum.state")
     let empty: String = try SteppedNode(MemoryFileSystem(), now: Self.now) { _ in }.digest
     var repairs: Int = 0
     for (path, bytes) in try disk.everything(below: "/data/appendonlydir") {
@@ -110,7 +108,8 @@ import Testing
         let node: SteppedNode = try start(copy) { Self.configure(&$0, isMember: true) }
         let digest: String = node.core.engine.datasetDigest().map { String(UInt16($0) | 0x100, radix: 16).dropFirst() }
           .joined()
-        let stored: QuorumPromise = try QuorumState.decode(try copy.bytes("/data/tern-quorum.state"), member: "a:1")
+        let stored: QuorumPromise = try QuorumState.decode(
+          try copy.bytes("/data/tern-quorum.state"), member: Self.member)
         #expect((digests + [empty]).contains("+\(digest)\r\n"), "\(path) at \(offset)")
         guard "+\(digest)\r\n" != digests.last else { continue }
         repairs += 1

@@ -7,7 +7,7 @@ import Testing
 
 /// Defaults of other settings in a member of a `tern-cluster`.
 @Suite struct ClusterSettingsTests {
-  private static let members = "port 7000\ntern-members a:7000 b:7000 c:7000\ntern-member a:7000\n"
+  private static let members = "port 7000\ntern-join a:7000 b:7000 c:7000\ntern-member a:7000\n"
   private static let cluster = members + "tern-cluster mymaster\n"
 
   private func announced(_ lines: String) throws -> Configuration {
@@ -18,9 +18,9 @@ import Testing
   }
 
   @Test(arguments: [
-    ("tern-size 4", "tern-size"), ("tern-copies 3", "tern-copies"), ("tern-elections sentinels", "tern-elections"),
-    ("port 0", "port"),
-    ("tern-member nowhere", "tern-member"),
+    ("tern-size 4", "tern-size"), ("port 0", "port"), ("tern-member nowhere", "tern-member"),
+    ("tern-cluster a,b", "tern-cluster"), ("tern-cluster a\nport 50000", "tern-sentinel-port"),
+    ("tern-cluster a\ntern-sentinel-port 6379", "tern-sentinel-port"),
   ])
   func `discovery refuses what it cannot keep`(line: String, directive: String) throws {
     let text: String = "tern-join desk\n" + line
@@ -28,11 +28,26 @@ import Testing
       try Configuration.parse(text.utf8, environment: ConfigurationEnvironment()).unkeptPromise?.name == directive)
   }
 
+  @Test(arguments: [
+    ("tern-durability quorum", "tern-durability"), ("tern-cluster mymaster", "tern-cluster"),
+    ("tern-votes no", "tern-votes"),
+  ])
+  func `the settings of a member are refused without tern-join`(line: String, directive: String) throws {
+    for join in ["", "\ntern-join \"\""] {
+      let configuration = try Configuration.parse((line + join).utf8, environment: ConfigurationEnvironment())
+      #expect(configuration.unkeptPromise?.name == directive)
+      #expect(configuration.unkeptPromise?.reason.contains("'tern-join'") == true)
+      #expect(configuration.quorumMachine == nil)
+      #expect(configuration.cluster == nil)
+    }
+    #expect(try announced(line + "\ntern-join desk").isMember)
+  }
+
   @Test func `tern-join takes names and addresses with or without a port, and implies a quorum`() throws {
     let configuration: Configuration = try announced("tern-join Desk.internal 10.0.0.1:7000 ::1 [::2] [::3]:7001")
     let addresses: [String] = configuration.membership.join.addresses(port: 1).map { "\($0.host) \($0.port)" }
     #expect(addresses == ["desk.internal 1", "10.0.0.1 7000", "::1 1", "::2 1", "::3 7001"])
-    #expect(configuration.ternDurability == .quorum && configuration.membersElect)
+    #expect(configuration.ternDurability == .quorum && configuration.isMember)
     for entry in ["desk:0", "desk:port", "a/b"] {
       #expect(throws: ConfigurationError.self) { try announced("tern-join " + entry) }
     }
@@ -63,7 +78,7 @@ import Testing
   func `the default lease is at most half of down-after, and a longer one causes a warning`(
     lines: String, lease: Int, warning: String
   ) throws {
-    let configuration = try announced(Self.cluster + "tern-durability quorum\n" + lines)
+    let configuration = try announced(Self.cluster + lines)
     #expect(configuration.ternLease == lease)
     #expect(configuration.quorumMachine?.leaseMilliseconds == Int64(lease))
     #expect(
@@ -74,7 +89,7 @@ import Testing
     ("", 300), ("tern-sentinel-down-after 800", 200), ("tern-sentinel-down-after 300", 0), ("tern-lease 200", 0),
   ])
   func `only the default lease has a grace, which ends at half of down-after`(lines: String, grace: Int64) throws {
-    #expect(try announced(Self.cluster + "tern-durability quorum\n" + lines).quorumMachine?.graceMilliseconds == grace)
+    #expect(try announced(Self.cluster + lines).quorumMachine?.graceMilliseconds == grace)
   }
 
   @Test func `a replicaof that sentinels wrote earlier is ignored, with a log line`() throws {
@@ -82,19 +97,18 @@ import Testing
       Array((Self.cluster + "replicaof b 7000").utf8), environment: ConfigurationEnvironment())
     #expect(configuration.unkeptPromise == nil)
     #expect(
-      configuration.announceMember() == "replicaof b 7000 is ignored: the sentinels decide whom this node follows")
+      configuration.announceMember() == "replicaof b 7000 is ignored: the members elect whom this node follows")
     #expect(configuration.replicaof.address == nil)
   }
 
-  @Test func `without leases, or without a sentinel in the process, the lease stays as configured`() throws {
-    for lines in [Self.members + "tern-durability quorum\n", Self.cluster] {
-      let configuration = try announced(lines + "tern-sentinel-down-after 300")
-      #expect(configuration.ternLease == 200 && configuration.leaseWarning == nil)
-    }
+  @Test func `the default lease follows down-after only in a member`() throws {
+    #expect(try announced(Self.members + "tern-sentinel-down-after 300").ternLease == 150)
+    let configuration = try announced("tern-sentinel-down-after 300")
+    #expect(configuration.ternLease == 200 && configuration.leaseWarning == nil)
   }
 
   @Test func `a default lease is not written into the file`() throws {
-    let lines = Self.cluster + "tern-durability quorum\ntern-sentinel-down-after 300\n"
+    let lines = Self.cluster + "tern-sentinel-down-after 300\n"
     func rewritten(_ lines: String) throws -> String {
       String(decoding: ConfigurationRewrite.text(of: try announced(lines), old: lines.utf8), as: UTF8.self)
     }

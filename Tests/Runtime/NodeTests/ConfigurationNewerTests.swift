@@ -64,7 +64,7 @@ import Testing
         "\(directive.name)")
     }
     #expect(
-      configuration.set(["tern-copies", "2"].map { Array($0.utf8) }, environment: environment).hasSuffix(
+      configuration.set(["tern-member", "a:1"].map { Array($0.utf8) }, environment: environment).hasSuffix(
         "immutable config"))
     #expect(
       configuration.set(["databases", "16"].map { Array($0.utf8) }, environment: environment).hasSuffix(

@@ -24,12 +24,12 @@ import Testing
 
   /// Makes a member the leader without an election.
   private func force(_ cluster: QuorumCluster, _ member: Int, epoch: UInt64) {
-    _ = cluster.ask(member, cluster.connect(member), "TERN", "FENCE", "\(epoch)")
+    _ = cluster.ask(member, cluster.connectSentinel(member), "TERN", "FENCE", "\(epoch)")
     cluster.pass(1200)
     let position: QuorumPosition = cluster[member].position
     let boots: UInt64 = cluster[member].core.quorum?.machine?.promise.boots ?? 0
     #expect(
-      cluster.command(
+      cluster.order(
         member, "TERN", "PROMOTE", "\(epoch)", "\(position.historyEpoch)", "\(position.offset)", "\(boots)")
         == "+OK\r\n")
   }
@@ -81,7 +81,7 @@ import Testing
     }
     #expect(check().contains("members\r\n$2\r\nok\r\n"))
     cluster[1].node.damage(by: "SET", "balance", "900")
-    #expect(check().contains("\(QuorumCluster.name(1)) differed from the leader"))
+    #expect(check().contains("\(QuorumCluster.id(1)) (10.0.0.2:6379) differed from the leader"))
     cluster.pass(2000)
     #expect(value(cluster, 1, "balance") == "$3\r\n100\r\n")
     #expect(cluster[1].core.quorum?.machine?.isTrusted == true)
@@ -97,7 +97,7 @@ import Testing
     cluster.isolated = [0, 2]
     #expect(
       cluster.command(1, "TERN", "RECOVER").contains(
-        "Writes that only the other members have (10.0.0.1:6379 10.0.0.3:6379) will be lost"))
+        "Writes that only the other members have (\(QuorumCluster.id(0)) \(QuorumCluster.id(2))) will be lost"))
     #expect(cluster.command(1, "SET", "later", "1").hasPrefix("-READONLY"))
     let session: Session = cluster.connect(1)
     _ = cluster.ask(1, session, "TERN", "RECOVER", "FORCE")
@@ -105,7 +105,7 @@ import Testing
     #expect(cluster.output(1, session) == "+OK\r\n")
     #expect(
       cluster.command(1, "INCR", "balance") == ":101\r\n"
-        && cluster.command(1, "TERN", "MEMBERS") == "*1\r\n$13\r\n10.0.0.2:6379\r\n")
+        && cluster.command(1, "TERN", "MEMBERS") == "*1\r\n$12\r\n\(QuorumCluster.id(1))\r\n")
   }
 
   @Test func `the state file has version 3 only while the member owes data`() throws {

@@ -7,6 +7,9 @@ import TernReplication
 
 /// Members of a quorum in a simulated world without delays, which a test moves step by step. `settle` delivers all
 /// messages.
+///
+/// The members have `tern-join`, and know each other from the start. They run no coordinator, so that the test holds
+/// each election itself, as a sentinel would.
 final class QuorumCluster {
   final class Member {
     let node: SimulatedNode
@@ -28,6 +31,11 @@ final class QuorumCluster {
     var sleeps: Bool {
       get { node.world.isAsleep(node.host) }
       set { newValue ? node.world.putToSleep(node.host) : node.world.wake(node.host) }
+    }
+
+    func start() {
+      node.start()
+      core.quorum?.coordination = nil
     }
 
     private func intercept(_ effect: NodeEffect) -> Bool {
@@ -70,28 +78,34 @@ final class QuorumCluster {
     world.faults.connectTimeout = 0
     world.faults.resetShare = 0
     world.modules = { modules($0.host) }
+    var promise = QuorumPromise()
+    promise.roster = QuorumMembership(
+      version: .init(epoch: 1, number: 0), names: (0..<count).map(Self.id), copies: count / 2 + 1)
     for i in 0..<count {
       let text = """
         dir /data
-        tern-durability quorum
-        tern-members \((0..<count).map(Self.name).joined(separator: " "))
-        tern-member \(Self.name(i))
+        tern-join service
+        tern-size \(count)
         repl-diskless-sync-delay 0
         save ""
         tern-forward no
+        tern-read-leases no
         \(lines)
         """
       let configuration = try Configuration.parse(text.utf8, environment: ConfigurationEnvironment())
       if let promise = configuration.unkeptPromise { throw CommandError("\(promise)") }
       let node = SimulatedNode(world, host: i, name: "node-\(i)", configuration: configuration)
+      if let failure = node.disk.store(promise: QuorumState.encode(promise, member: Self.id(i))) {
+        throw CommandError(failure)
+      }
       world.processes.append(node)
       members.append(Member(node))
-      node.start()
+      members[i].start()
     }
     settle()
   }
 
-  static func name(_ index: Int) -> String { "\(World.address(index)):6379" }
+  static func id(_ index: Int) -> MemberName { String(repeating: "\(index)", count: MemberNames.idCount) }
 
   subscript(_ index: Int) -> Member { members[index] }
 
@@ -123,8 +137,9 @@ final class QuorumCluster {
   }
 
   /// Uses a new connection, and waits for everything that the group has to do.
-  func command(_ i: Int, _ words: String...) -> String {
-    let session = connect(i)
+  func command(_ i: Int, _ words: String...) -> String { command(i, connect(i), words) }
+
+  private func command(_ i: Int, _ session: Session, _ words: [String]) -> String {
     var text = ask(i, session, [words])
     if text.isEmpty {
       settle()
@@ -135,13 +150,24 @@ final class QuorumCluster {
 
   // MARK: elections by hand
 
+  /// Members take the commands of an election only from connections that are named like those of sentinels.
+  func connectSentinel(_ i: Int) -> Session {
+    let session: Session = connect(i)
+    let reply: String = ask(i, session, [SimulatedNode.sentinelGreeting])
+    precondition(reply == "+OK\r\n", reply)
+    return session
+  }
+
+  /// Like `command`, for a command that a sentinel sends.
+  func order(_ i: Int, _ words: String...) -> String { command(i, connectSentinel(i), words) }
+
   /// Fences all reachable members, chooses by the rules, promotes the winner, and informs the others. Returns the
   /// winner.
   @discardableResult
   func elect(_ epoch: UInt64, among candidates: [Int]? = nil) -> Int? {
     let asked = candidates ?? members.indices.filter { !isolated.contains($0) && !members[$0].sleeps }
     var answers: [(index: Int, values: [Int64])] = []
-    let sessions = asked.map { (index: $0, session: connect($0)) }
+    let sessions = asked.map { (index: $0, session: connectSentinel($0)) }
     for (index, session) in sessions { _ = ask(index, session, "TERN", "FENCE", "\(epoch)") }
     settle()
     pass(1200)
@@ -151,13 +177,13 @@ final class QuorumCluster {
       answers.append((index, text.split(separator: "\r\n").dropFirst().compactMap { Int64($0.dropFirst()) }))
     }
     let trusted = answers.filter { $0.values[2] == 1 }
-    let needed = members.count - Int(answers.first?.values[5] ?? 2) + 1
+    let needed = members.count / 2 + 1
     guard trusted.count >= needed || answers.count == members.count else { return nil }
     let pool = trusted.count >= needed ? trusted : answers
     let best = pool.max { ($0.values[0], $0.values[1], -$0.index) < ($1.values[0], $1.values[1], -$1.index) }
     guard let winner = best else { return nil }
     let v = winner.values
-    guard command(winner.index, "TERN", "PROMOTE", "\(epoch)", "\(v[0])", "\(v[1])", "\(v[3])") == "+OK\r\n" else {
+    guard order(winner.index, "TERN", "PROMOTE", "\(epoch)", "\(v[0])", "\(v[1])", "\(v[3])") == "+OK\r\n" else {
       return nil
     }
     for index in asked where index != winner.index { follow(index, epoch, winner.index) }
@@ -167,7 +193,7 @@ final class QuorumCluster {
   }
 
   func follow(_ index: Int, _ epoch: UInt64, _ leader: Int) {
-    _ = command(index, "TERN", "FOLLOW", "\(epoch)", World.address(leader), "6379")
+    _ = order(index, "TERN", "FOLLOW", "\(epoch)", World.address(leader), "6379")
   }
 
   // MARK: time
@@ -189,7 +215,7 @@ final class QuorumCluster {
   /// The process crashes, and returns with its promises, but without data.
   func restart(_ i: Int) {
     world.crash(i)
-    world.restart(i)
+    members[i].start()
     settle()
   }
 }

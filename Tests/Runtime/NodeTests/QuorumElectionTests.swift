@@ -23,27 +23,27 @@ import Testing
   @Test func `the first answers are those of nodes without a past`() throws {
     let cluster = try QuorumCluster()
     #expect(
-      cluster.command(0, "TERN", "FENCE", "1").hasPrefix(
-        "*17\r\n:0\r\n:0\r\n:0\r\n:1\r\n:3\r\n:2\r\n:0\r\n$3\r\n0.0\r\n$"))
-    #expect(cluster.command(0, "TERN", "FENCE", "1") == "-STALEEPOCH fence 1: promise is 1\r\n")
-    #expect(cluster.command(0, "TERN", "FENCE", "0").hasPrefix("-ERR epoch"))
-    #expect(cluster.command(0, "TERN", "PROMOTE", "2", "0", "0", "1") == "-STALEEPOCH promote 2: promise is 1\r\n")
+      cluster.order(0, "TERN", "FENCE", "1").hasPrefix(
+        "*17\r\n:0\r\n:0\r\n:0\r\n:1\r\n:3\r\n:2\r\n:0\r\n$3\r\n1.0\r\n$"))
+    #expect(cluster.order(0, "TERN", "FENCE", "1") == "-STALEEPOCH fence 1: promise is 1\r\n")
+    #expect(cluster.order(0, "TERN", "FENCE", "0").hasPrefix("-ERR epoch"))
+    #expect(cluster.order(0, "TERN", "PROMOTE", "2", "0", "0", "1") == "-STALEEPOCH promote 2: promise is 1\r\n")
     #expect(
-      cluster.command(0, "TERN", "PROMOTE", "1", "0", "5", "1")
+      cluster.order(0, "TERN", "PROMOTE", "1", "0", "5", "1")
         == "-ERR promote 1: the data have changed since they were reported\r\n")
-    #expect(cluster.command(0, "TERN", "PROMOTE", "1", "0", "0", "7").contains("has restarted since"))
-    #expect(cluster.command(0, "TERN", "PROMOTE", "1", "0", "0", "1") == "+OK\r\n")
-    #expect(cluster.command(0, "TERN", "PROMOTE", "1", "0", "0", "1") == "+OK\r\n")
+    #expect(cluster.order(0, "TERN", "PROMOTE", "1", "0", "0", "7").contains("has restarted since"))
+    #expect(cluster.order(0, "TERN", "PROMOTE", "1", "0", "0", "1") == "+OK\r\n")
+    #expect(cluster.order(0, "TERN", "PROMOTE", "1", "0", "0", "1") == "+OK\r\n")
     #expect(
-      cluster.command(0, "TERN", "FOLLOW", "1", "10.0.0.2", "6379") == "-ERR follow 1: this member leads that epoch\r\n"
+      cluster.order(0, "TERN", "FOLLOW", "1", "10.0.0.2", "6379") == "-ERR follow 1: this member leads that epoch\r\n"
     )
-    #expect(cluster.command(1, "TERN", "FOLLOW", "1", "n0", "0") == "-ERR Invalid master port\r\n")
+    #expect(cluster.order(1, "TERN", "FOLLOW", "1", "n0", "0") == "-ERR Invalid master port\r\n")
   }
 
   @Test func `an answer waits until the promise is on the disk, and is a refusal when it cannot be stored`() throws {
     let cluster = try QuorumCluster()
     cluster[0].holdsState = true
-    let session = cluster.connect(0)
+    let session = cluster.connectSentinel(0)
     #expect(cluster.ask(0, session, "TERN", "FENCE", "3") == "")
     cluster.settle()
     #expect(cluster.output(0, session) == "")
@@ -56,7 +56,7 @@ import Testing
     #expect(cluster[0].node.storedPromise?.epoch == 3)
     cluster.world.faults.diskFailureShare = 1
     #expect(
-      cluster.command(0, "TERN", "FENCE", "4") == "-ERR the promise cannot be stored: No space left on device\r\n")
+      cluster.order(0, "TERN", "FENCE", "4") == "-ERR the promise cannot be stored: No space left on device\r\n")
     #expect(cluster.command(0, "TERN", "STATUS").contains("No space left on device"))
   }
 
@@ -95,7 +95,7 @@ import Testing
 
   @Test func `a fence fails the held replies of the leader, in the same batch too`() throws {
     let cluster = try QuorumCommitTests.led()
-    let client = cluster.connect(0)
+    let client = cluster.connectSentinel(0)
     // In one batch: the write must not count as acknowledged because the node no longer leads at the end of the batch.
     #expect(
       cluster.ask(0, client, [["SET", "a", "1"], ["TERN", "FENCE", "2"]]).hasPrefix(
@@ -114,7 +114,7 @@ import Testing
     let clients = (0..<3).map { _ in cluster.connect(0) }
     for client in clients { #expect(cluster.ask(0, client, "INCR", "n") == "") }
     #expect(cluster.command(0, "INFO", "replication").contains("tern_unacknowledged_replies:0\r\n"))
-    _ = cluster.command(0, "TERN", "FENCE", "2")
+    _ = cluster.order(0, "TERN", "FENCE", "2")
     for client in clients {
       #expect(cluster.output(0, client).hasPrefix("-UNCERTAIN this node is no longer the leader (fenced into epoch 2)"))
     }
@@ -122,7 +122,7 @@ import Testing
     #expect(cluster[0].log.contains { $0.hasPrefix(reason) })
     #expect(cluster.command(0, "INFO", "replication").contains("tern_refusal:\(reason)"))
     // Later refusals are added.
-    #expect(cluster.command(0, "TERN", "FENCE", "2").hasPrefix("-STALEEPOCH"))
+    #expect(cluster.order(0, "TERN", "FENCE", "2").hasPrefix("-STALEEPOCH"))
     let info = cluster.command(0, "INFO", "replication")
     #expect(info.contains("tern_refusal:\(reason)") && info.contains("; STALEEPOCH fence 2"))
     #expect(info.contains("tern_unacknowledged_replies:3\r\n"))
@@ -145,7 +145,7 @@ import Testing
     let late = cluster.connect(0)
     #expect(cluster.ask(0, late, "INCR", "n") == "")
     cluster.pass(4500)
-    _ = cluster.command(0, "TERN", "FENCE", "2")
+    _ = cluster.order(0, "TERN", "FENCE", "2")
     #expect(cluster.output(0, late).hasPrefix("-UNCERTAIN "))
     let info = cluster.command(0, "INFO", "replication")
     #expect(info.contains("tern_refusal:1 held replies") && info.contains("tern_unacknowledged_replies:2\r\n"))
@@ -168,7 +168,7 @@ import Testing
     #expect(cluster.command(0, "CLIENT", "PAUSE", "1500", "WRITE") == "+OK\r\n")
     #expect(cluster.ask(0, client, "SET", "a", "1") == "")
     // As in a planned failover: the fence ends the pause.
-    _ = cluster.command(0, "TERN", "FENCE", "2")
+    _ = cluster.order(0, "TERN", "FENCE", "2")
     cluster.pass(700)
     #expect(cluster.output(0, client).hasPrefix("-READONLY "))
     let asynchronous = cluster.connect(0)
@@ -178,7 +178,7 @@ import Testing
   @Test func `a fence is answered after the lease that the member granted`() throws {
     let cluster = try QuorumCommitTests.led()
     cluster.pass(600)
-    let session = cluster.connect(1)
+    let session = cluster.connectSentinel(1)
     #expect(cluster.ask(1, session, "TERN", "FENCE", "2") == "")
     cluster.pass(100)
     #expect(cluster.output(1, session) == "")
@@ -203,11 +203,11 @@ import Testing
 
   @Test func `a deposed leader learns it from a member's promise, and steps down`() throws {
     let cluster = try QuorumCommitTests.led()
-    _ = cluster.command(1, "TERN", "FENCE", "5")
+    _ = cluster.order(1, "TERN", "FENCE", "5")
     cluster.pass(700)
-    #expect(cluster.command(1, "TERN", "FOLLOW", "4", "10.0.0.1", "6379").hasPrefix("-STALEEPOCH follow 4"))
+    #expect(cluster.order(1, "TERN", "FOLLOW", "4", "10.0.0.1", "6379").hasPrefix("-STALEEPOCH follow 4"))
     #expect(cluster[0].role != .idle)
-    #expect(cluster.command(1, "TERN", "FOLLOW", "5", "10.0.0.1", "6379") == "+OK\r\n")
+    #expect(cluster.order(1, "TERN", "FOLLOW", "5", "10.0.0.1", "6379") == "+OK\r\n")
     cluster.pass(300)
     #expect(cluster[0].role == .idle)
     #expect(cluster[0].log.contains { $0.contains("has promised epoch 5") })
@@ -262,7 +262,7 @@ import Testing
 
   @Test func `a node that ended cleanly, with its data, is trusted at once`() throws {
     let id = ReplicationID(Array(String(repeating: "c", count: 40).utf8)) ?? .none
-    var configuration = QuorumConfiguration(members: ["a:1", "b:1", "c:1"], own: "a:1")
+    var configuration = QuorumConfiguration(own: "a:1")
     let position = QuorumPosition(historyEpoch: 3, offset: 500)
     var machine = QuorumMachine(configuration: configuration, stored: nil, replid: id, position: position)
     #expect(!machine.isTrusted && machine.endingCleanly(ReplicationHistory(replid: id)) == nil)
@@ -303,7 +303,7 @@ import Testing
     // It received the order to follow, and tries to.
     cluster.isolated = [ending]
     #expect(cluster.elect(2) == leader)
-    _ = cluster.command(ending, "TERN", "FENCE", "2")
+    _ = cluster.order(ending, "TERN", "FENCE", "2")
     cluster.pass(1200)
     cluster.follow(ending, 2, leader)
     #expect(cluster.ask(leader, session, "SET", "a", "1") == "")
@@ -315,9 +315,9 @@ import Testing
     #expect(cluster[ending].position == position)
     #expect(!cluster[ending].core.upstream.isConnected)
     #expect(
-      cluster.command(ending, "TERN", "FOLLOW", "2", World.address(leader), "6379")
+      cluster.order(ending, "TERN", "FOLLOW", "2", World.address(leader), "6379")
         == "-ERR this member is shutting down\r\n")
-    #expect(cluster.command(ending, "TERN", "FENCE", "3") == "-ERR this member is shutting down\r\n")
+    #expect(cluster.order(ending, "TERN", "FENCE", "3") == "-ERR this member is shutting down\r\n")
     #expect(cluster[third].core.upstream.isConnected)
     // If the save fails, the shutdown is cancelled, and the member can become a follower again.
     cluster[ending].core.shutdownSaved(succeeded: false)
@@ -330,7 +330,7 @@ import Testing
     let cluster = try QuorumCommitTests.led()
     cluster.pass(400)
     cluster.restart(1)
-    let session = cluster.connect(1)
+    let session = cluster.connectSentinel(1)
     #expect(cluster.ask(1, session, "TERN", "FENCE", "2") == "")
     cluster.pass(300)
     #expect(cluster.output(1, session) == "")
@@ -338,43 +338,34 @@ import Testing
     #expect(cluster.output(1, session).hasPrefix("*17"))
   }
 
-  @Test func `REPLICAOF NO ONE makes a primary with Redis's guarantees, which is logged, until the next fence`() throws
-  {
+  @Test(arguments: [["REPLICAOF", "NO", "ONE"], ["SLAVEOF", "NO", "ONE"], ["REPLICAOF", "10.0.0.3", "6379"]])
+  func `REPLICAOF is refused, also in a transaction, as real Sentinels send it`(words: [String]) throws {
     let cluster = try QuorumCommitTests.led()
-    #expect(cluster.command(1, "REPLICAOF", "NO", "ONE") == "+OK\r\n")
-    let info = cluster.command(1, "INFO", "replication")
-    #expect(
-      info.contains("role:master") && info.contains("tern_state:async")
-        && info.contains("tern_mixed_company:REPLICAOF NO ONE"))
-    #expect(cluster.command(1, "SET", "own", "1") == "+OK\r\n")
-    let answer = cluster.command(1, "TERN", "FENCE", "2")
-    cluster.pass(600)
-    // Its data belongs to no history that counts.
-    #expect(answer == "" || answer.hasPrefix("*17\r\n:0\r\n"))
-    #expect(cluster[1].role == .idle && !cluster[1].core.quorum!.machine!.isTrusted)
-    cluster.follow(1, 2, 0)
+    let refusal: String = "-ERR REPLICAOF is not allowed in a cluster that elects its own leader."
+    for member in 0...1 {
+      #expect(cluster.ask(member, cluster.connect(member), [words]).hasPrefix(refusal))
+      let sentinel: Session = cluster.connectSentinel(member)
+      let replies: String = cluster.ask(member, sentinel, [["MULTI"], words, ["EXEC"]])
+      cluster.settle()
+      #expect((replies + cluster.output(member, sentinel)).contains(refusal))
+    }
+    #expect(cluster[0].core.leads)
+    #expect(cluster[1].role == .following(epoch: 1))
+    #expect(cluster[1].core.upstream.isReplica(of: "10.0.0.1", 6379))
     #expect(cluster.command(0, "FAILOVER").hasPrefix("-ERR FAILOVER"))
   }
 
-  @Test func `real Sentinels send REPLICAOF in a transaction, which is answered at once`() throws {
+  @Test(arguments: [
+    ["PREPARE", "2"], ["FENCE", "2"], ["PROMOTE", "1", "1", "0", "1"], ["FOLLOW", "2", "10.0.0.3", "6379"],
+  ])
+  func `the commands of an election are refused unless a sentinel sends them`(words: [String]) throws {
     let cluster = try QuorumCommitTests.led()
-    let session = cluster.connect(1)
-    func transaction(_ commands: [String]...) -> String {
-      let text = cluster.ask(1, session, [["MULTI"]] + commands + [["EXEC"]])
-      cluster.settle()
-      return String(text.split(separator: "+QUEUED\r\n").last ?? "")
-    }
-    #expect(transaction(["SLAVEOF", "NO", "ONE"]) == "*1\r\n+OK\r\n")
-    let info = cluster.command(1, "INFO", "replication")
-    #expect(
-      info.contains("role:master") && info.contains("tern_state:async")
-        && info.contains("tern_mixed_company:REPLICAOF NO ONE"))
-    #expect(transaction(["REPLICAOF", "10.0.0.3", "6379"]) == "*1\r\n+OK\r\n")
-    #expect(
-      cluster.command(1, "INFO", "replication").contains("role:slave\r\nmaster_host:10.0.0.3\r\nmaster_port:6379"))
+    #expect(cluster.ask(1, cluster.connect(1), [["TERN"] + words]).hasPrefix("-ERR this command is for sentinels"))
+    cluster.settle()
+    #expect(cluster[1].role == .following(epoch: 1))
   }
 
-  @Test func `a primary that knows no epochs is followed only at an operator's word`() throws {
+  @Test func `a primary that knows no epochs is not followed`() throws {
     let cluster = try QuorumCommitTests.led()
     let core = cluster[1].core
     let request = Array("-ERR Unrecognized REPLCONF option: tern-member\r\n".utf8)
@@ -386,8 +377,10 @@ import Testing
     Array("+PONG\r\n".utf8).withUnsafeBytes { core.primaryReceived(link: link, $0, now: cluster.wall) }
     Array("+OK\r\n+OK\r\n+OK\r\n".utf8).withUnsafeBytes { core.primaryReceived(link: link, $0, now: cluster.wall) }
     request.withUnsafeBytes { core.primaryReceived(link: link, $0, now: cluster.wall) }
-    #expect(!core.upstream.isConnected && core.mixedCompany == nil)
+    #expect(!core.upstream.isConnected)
     #expect(core.quorum?.refusals.latest?.contains("does not support epochs") == true)
+    // A write that is accepted here would be in no log.
+    #expect(cluster.command(1, "SET", "a", "1").hasPrefix("-READONLY"))
   }
 
   // MARK: the file of promises
@@ -424,30 +417,14 @@ import Testing
 
   // MARK: configuration
 
-  @Test(arguments: [
-    ("", "tern-members"), ("tern-members a:1 b:1 c:1\ntern-member d:1", "tern-member"),
-    ("tern-members a:1 b:1 c:1", "tern-member"),
-    ("tern-members a:1 b:1 c:1\ntern-member a:1\ntern-copies 1", "tern-copies"),
-    ("tern-members a:1 b:1 c:1\ntern-member a:1\ntern-copies 4", "tern-copies"),
-    ("tern-members a:1 b:1 c:1\ntern-member nonsense", "tern-member"),
-  ])
-  func `settings that cannot keep the promise are refused by name`(lines: String, name: String) throws {
-    let text = "tern-durability quorum\n" + lines
-    let configuration = try Configuration.parse(text.utf8, environment: ConfigurationEnvironment())
-    #expect(configuration.unkeptPromise?.name == name)
-  }
-
-  @Test func `a node finds its own name by its address`() throws {
-    let text = "port 7001\nbind 10.0.0.1 -::1\ntern-durability quorum\ntern-members 10.0.0.1:7001 B:2 c:3"
-    let configuration = try Configuration.parse(text.utf8, environment: ConfigurationEnvironment())
-    #expect(configuration.unkeptPromise == nil)
-    #expect(configuration.quorumMachine?.own == "10.0.0.1:7001" && configuration.quorumMachine?.copies == 2)
-    #expect(configuration.quorumMachine?.members == ["10.0.0.1:7001", "b:2", "c:3"])
-    for bad in ["a", "a:0", "a:b", ":1", "a:1 A:1"] {
-      #expect(throws: ConfigurationError.self) {
-        try Configuration.parse("tern-members \(bad)".utf8, environment: ConfigurationEnvironment())
-      }
+  @Test func `a node finds its own address, unless tern-member states it`() throws {
+    func address(_ lines: String) throws -> MemberName? {
+      let text = "port 7001\nbind 10.0.0.1 -::1\ntern-join service\n" + lines
+      return try Configuration.parse(text.utf8, environment: ConfigurationEnvironment()).ownMember
     }
+    #expect(try address("") == "10.0.0.1:7001")
+    #expect(try address("tern-member B:2") == "b:2")
+    for bad in ["a", "a:0", "a:b", ":1"] { #expect(try address("tern-member " + bad) == nil) }
   }
 
   @Test func `an async node takes no part`() throws {

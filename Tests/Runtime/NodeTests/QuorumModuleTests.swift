@@ -44,7 +44,7 @@ struct QuorumModuleTests {
     let read: PendingRead = try #require(cluster[0].reads.first)
     read.open(in: node, now: cluster.wall)
     read.run(isStopping: Flag()) { 0 }
-    if losesLead { _ = cluster.command(0, "TERN", "FENCE", "2") }
+    if losesLead { _ = cluster.order(0, "TERN", "FENCE", "2") }
     #expect(read.close(in: node, now: cluster.wall))
     guard !losesLead else {
       return #expect(cluster.output(0, reader).hasPrefix("-NOLEADER another epoch began during TALLY.READ"))

@@ -68,7 +68,7 @@ import Testing
       #expect(cluster.ask(0, session, "AUTH", user, password) == "+OK\r\n")
       _ = cluster.ask(0, session, "REPLCONF", "capa", "tern-compare-1")
       defer { cluster.settle() }
-      return cluster.ask(0, session, "REPLCONF", "tern-member", "10.0.0.2:6379", "promise", "99")
+      return cluster.ask(0, session, "REPLCONF", "tern-member", QuorumCluster.id(1), "promise", "99")
     }
     #expect(claim("backup", "b").hasPrefix("-NOPERM"))
     #expect(cluster.command(0, "SET", "a", "1") == "+OK\r\n")

@@ -10,11 +10,14 @@ package final class VirtualTrio: Sendable {
   /// Three for the nodes, and three for their sentinels.
   private let firstPort: Int
   private let forwardsWrites: Bool
-  private let discovers: Bool
+  private let text: String
   private let nodes: Mutex<[Node?]> = Mutex([nil, nil, nil])
 
-  package init(forwardsWrites: Bool = false, discovers: Bool = false) async throws {
-    self.discovers = discovers
+  /// Any member may become the first leader.
+  ///
+  /// - Parameter text: further directives
+  package init(forwardsWrites: Bool = false, text: String = "") async throws {
+    self.text = text
     self.forwardsWrites = forwardsWrites
     folders = try (0..<3).map { _ in try TemporaryDirectory() }
     firstPort = try FreePorts.consecutive(6)
@@ -29,13 +32,12 @@ package final class VirtualTrio: Sendable {
   /// Starts a member from its files.
   package func start(_ number: Int) async throws {
     let members: [String] = (0..<3).map { "127.0.0.1:\(firstPort + $0)" }
-    var cluster: Node.Configuration.Cluster =
-      discovers ? .discovering(by: .custom { members }) : .init(name: "trio", members: members)
+    var cluster: Node.Configuration.Cluster = .discovering(by: .names(members), name: "trio")
     cluster.sentinelPort = firstPort + 3 + number
     cluster.forwardsWrites = forwardsWrites
     let configuration: Node.Configuration = Node.Configuration(
       port: firstPort + number, directory: folders[number].path, persistence: .appendOnly(.everySecond),
-      password: discovers ? "secret" : nil, cluster: cluster)
+      cluster: cluster, text: text)
     let node: Node = try await Self.onThread { [clock] in Result { try clock.startNode(configuration) } }.get()
     nodes.withLock { $0[number] = node }
   }

@@ -9,29 +9,29 @@ import Testing
   .long, .serialized, .timeLimit(.minutes(5)),
   .enabled(if: Browser.program != nil, "There is no browser; on Debian: apt-get install chromium-headless-shell"))
 struct PageTests {
-  /// Three members of a quorum, each with its page. With a fixed list, they have sentinels as well.
+  /// Three members of a quorum, each with its page.
   private struct Trio {
     static let keys = ["greeting", "user:ada", "user:bob", "<script>alert('key')</script>"]
     var servers: [ServerProcess] = []
     let pages: [String]
 
-    init(discovers: Bool = false) async throws {
+    init(hasSentinels: Bool) async throws {
       let first = try FreePorts.consecutive(9)
       let ports = Array(first..<first + 3)
       pages = (6..<9).map { "http://127.0.0.1:\(first + $0)/" }
       let members = ports.map { "127.0.0.1:\($0)" }.joined(separator: " ")
       servers = try await withThrowingTaskGroup(of: ServerProcess.self) { group in
         for port in ports {
-          let listed: [String] = [
-            "tern-cluster trio", "tern-members \(members)", "tern-durability quorum", "tern-sentinel-port \(port + 3)",
-            "tern-sentinel-down-after 2000",
+          let sentinel: [String] = [
+            "tern-cluster trio", "tern-sentinel-port \(port + 3)", "tern-sentinel-down-after 2000",
           ]
           group.addTask {
             try await ServerProcess.start(
               .tern,
-              configuration: (discovers ? ["tern-join \(members)"] : listed) + [
+              configuration: (hasSentinels ? sentinel : []) + [
+                "tern-join \(members)",
                 "tern-console \(port + 6)", "tern-console-writes yes", "save ''", "slowlog-log-slower-than 0",
-                "appendonly \(discovers ? "yes" : "no")",
+                "appendonly \(hasSentinels ? "no" : "yes")",
               ], port: port)
           }
         }
@@ -90,7 +90,7 @@ struct PageTests {
   }
 
   @Test func `every view shows the node's data while the leader is killed`() async throws {
-    var trio = try await Trio()
+    var trio = try await Trio(hasSentinels: true)
     let first = try await trio.leader()
     let writer = try await trio.servers[first].connect()
     _ = try await writer.pipeline([
@@ -157,7 +157,7 @@ struct PageTests {
   }
 
   @Test func `a follower's page shows the diagnosis, and makes another member the leader`() async throws {
-    let trio: Trio = try await Trio(discovers: true)
+    let trio: Trio = try await Trio(hasSentinels: false)
     let first: Int = try await trio.leader()
     let browser: Browser = try await Browser()
     try await browser.open(trio.pages[(first + 1) % 3])
