@@ -4,7 +4,7 @@
   failover.py [--tern PATH] [--rounds 20] [--down-after 1000] [--only tern|redis] [--planned] [--durability quorum|async] [--sentinels]
               [--base-port 21000]
 
-Tern's members use tern-join and tern-forward. With --sentinels they have a fixed list and three separate sentinels. redis-server and
+Tern's members use tern-join and tern-forward. With --sentinels they run in Redis's layout, with three sentinels. redis-server and
 `--durability async` always use sentinels. --down-after is the sentinels' down-after-milliseconds, or else tern-election-timeout.
 
 Unplanned (default): kill -9 of the primary, until another node accepts a write. Both are tried every 2 ms, so the figure is that of
@@ -178,7 +178,7 @@ def main():
     parser.add_argument("--keep", action="store_true", help="keep the logs")
     options = parser.parse_args()
     exit_on_sigterm()
-    tern = ("tern", options.tern, "async" if options.durability == "async" else "sentinels" if options.sentinels else "quorum")
+    tern = ("tern", options.tern, "async" if options.durability == "async" else "layout" if options.sentinels else "quorum")
     peers = [(names_of(path)[0], path, "redis") for path in (os.path.abspath(need(peer)) for peer in options.peers.split(","))]
     results = {}
     for n, (name, server, mode) in enumerate([tern, *peers]):
@@ -192,7 +192,7 @@ def main():
         sys.stdout.flush()
         sys.exit("failed: " + "; ".join(failures) if failures else 0)
     print("From kill -9 of the primary until a write is accepted: %d rounds, `down-after-milliseconds` %d, Tern with %s." % (
-        options.rounds, options.down_after, "`tern-join`" if tern[2] == "quorum" else "sentinels and `tern-durability %s`" % options.durability))
+        options.rounds, options.down_after, {"quorum": "`tern-join`", "layout": "sentinels", "async": "sentinels and `tern-durability async`"}[tern[2]]))
     print("\n| server | median, ms | least | greatest |\n|---|---|---|---|")
     for name, times in results.items():
         print("| %s | %.0f | %.0f | %.0f |" % (name, *spread(times)))

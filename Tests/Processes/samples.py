@@ -33,8 +33,8 @@ class Instances:
     def settings(self, name):
         return dict(
             TERN_PORT=str(self.nodes[name][1]), TERN_DIRECTORY=os.path.join(self.directory, name), TERN_PASSWORD=PASSWORD,
-            TERN_CLUSTER_MEMBERS=" ".join("%s:%d" % address for address in self.nodes.values()),
-            TERN_CLUSTER_OWN="%s:%d" % self.nodes[name], TERN_CLUSTER_DOWN_AFTER_MILLISECONDS="2000")
+            TERN_CLUSTER_JOIN=" ".join("%s:%d" % address for address in self.nodes.values()),
+            TERN_CLUSTER_OWN="%s:%d" % self.nodes[name])
 
     def start(self, name):
         environment = dict(os.environ, HTTP_HOST=self.web[name][0], HTTP_PORT=str(self.web[name][1]), **self.settings(name))
@@ -161,12 +161,6 @@ class MovingInstances(Instances):
         offsets = [start + number for start in (0, 50, 20000) for number in range(3)]
         super().__init__(program, network, base=free_port(range(10000, 12600), offsets))
         self.servers = Servers()
-
-    def settings(self, name):
-        settings = super().settings(name)
-        settings["TERN_CLUSTER_JOIN"] = settings.pop("TERN_CLUSTER_MEMBERS")
-        del settings["TERN_CLUSTER_DOWN_AFTER_MILLISECONDS"]
-        return settings
 
     def mirror(self, name):
         return fields(self.ask(name, "INFO", "replication"))

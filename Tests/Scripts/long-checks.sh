@@ -151,7 +151,8 @@ check_versions() {
     mkdir -p "$folder" && git archive "$release" | tar -x -C "$folder" &&
       (cd "$folder" && bash -c 'set -eo pipefail; . Samples/setup.sh; build_programs debug Tickets') || return
   fi
-  Tests/Processes/Faults/versions.py --old "$older" --new .build/release/Tickets --seed "$1"
+  Tests/Processes/Faults/versions.py --old "$older" --new .build/release/Tickets --seed "$1" &&
+    Tests/Processes/Faults/versions.py --old "$older" --new .build/release/Tickets --seed "$1" --from-list --rounds 0
 }
 check_cluster() { Tests/Scripts/cluster.sh; }
 check_deploy() { need_packages python3-yaml iproute2 && Tests/Processes/Faults/deploy.py --tern "$server"; }

@@ -417,7 +417,7 @@ def main() -> None:
     for place in options.places:
         print("place: " + place, flush=True)
         with contextlib.ExitStack() as stack:
-            cluster = stack.enter_context(lab.Cluster(options.program, "sentinels" if place == "sentinels" else "quorum"))
+            cluster = stack.enter_context(lab.Cluster(options.program, "layout" if place == "sentinels" else "quorum"))
             if cluster.sentinels:
                 url = "redis+sentinel://%s/%s" % (",".join("%s:%d" % address for address in cluster.sentinel_addresses()), lab.GROUP)
             else:

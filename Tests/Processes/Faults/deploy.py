@@ -102,8 +102,7 @@ class Platform:
         elif self.second_password:
             words += ["--user", "default", "on", ">" + pod.password, ">" + self.second_password, "~*", "&*", "+@all"]
         if self.members:
-            words += ["--tern-join", "", "--tern-durability", "quorum", "--tern-members", *self.members,
-                      "--tern-member", self.members[number % len(self.members)]]
+            words += ["--tern-join", *self.members]
         # `ip netns exec` gives the process mounts of its own.
         words = ["sh", "-c", 'mount --bind "$0" /etc/resolv.conf && exec "$@"', self.folder + "/resolv.conf"] + words
         pod.process = spawn(self.network.command(host, words), "%s/%s.log" % (self.folder, pod.name), env={**os.environ, **environment})
@@ -386,7 +385,7 @@ def faults(platform):
     yield "DNS is silent, and the leader is killed"
 
 
-def fixed_list(platform):
+def list_of_names(platform):
     platform.members = ["pod-%d:6379" % number for number in range(3)]
     trio(platform)
     yield "start with a list of names"
@@ -403,17 +402,11 @@ def fixed_list(platform):
     platform.deploy(3)
     platform.stop(0)
     platform.settle(3)
-    yield "changed over to tern-join, and one machine replaced"
-    platform.members = ["tern-peers:6379"]
-    platform.start(4)
-    if platform.pods[4].process.wait(10) == 0:
-        raise TimeoutError("one name for all members is not refused")
-    platform.stop(4)
-    yield "a list of one name for all instances is refused"
+    yield "changed over to one name, and one machine replaced"
 
 
 SCENES = {scene.__name__: scene
-          for scene in (ordered_start, parallel_start, life, scale_down, blue_green, password, probes, faults, fixed_list)}
+          for scene in (ordered_start, parallel_start, life, scale_down, blue_green, password, probes, faults, list_of_names)}
 
 
 def play(scene, platform):
@@ -452,7 +445,7 @@ def main():
     try:
         for name in options.scenes or SCENES:
             print("%s, with the longest pause of each step" % name, flush=True)
-            platform.uses_service = bool(options.service) and name not in ("faults", "fixed_list")
+            platform.uses_service = bool(options.service) and name not in ("faults", "list_of_names")
             is_good = play(SCENES[name], platform) and is_good
     finally:
         platform.clear()

@@ -12,7 +12,7 @@ from servers import free_port, kill, spawn, wait_until
 
 GROUP = "mymaster"
 PLAIN_MODES = ("layout", "embedded")
-QUORUM_MODES = ("quorum", "swift", "sentinels", *PLAIN_MODES)
+QUORUM_MODES = ("quorum", "swift", *PLAIN_MODES)
 MODES = (*QUORUM_MODES, "async", "redis")
 Address = tuple[str, int]
 
@@ -110,8 +110,7 @@ class Cluster:
 
       quorum      tern-join and tern-forward: the members elect their leader, and clients may use any of them
       swift       the same, but the nodes run in `member`, a Swift program whose own tasks write and read (Tests/Processes/Member)
-      sentinels   a quorum with a fixed list of members; sentinels in processes of their own hold the elections
-      layout      a primary and its replicas, with such sentinels, from Redis's directives alone
+      layout      a primary and its replicas, with sentinels in processes of their own, from Redis's directives alone
       embedded    the same, but the nodes run in `member`
       async       like layout, with tern-durability async
       redis       the same, where `program` is redis-server or Valkey
@@ -191,8 +190,6 @@ class Cluster:
                 text += ["requirepass " + self.password, "masterauth " + self.password]
             if not self.sentinels:
                 text += ["tern-join " + members, "tern-size %d" % len(self.nodes), "tern-forward yes", "tern-election-timeout %d" % self.down_after]
-            elif self.mode == "sentinels":
-                text += ["tern-durability quorum", "tern-members " + members, "tern-elections sentinels"]
             elif self.node(host) != first:
                 text.append("replicaof %s %d" % first)
             if self.mode == "async":

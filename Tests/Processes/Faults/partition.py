@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The classic partition experiment: five hosts, each with a data node and a client of that node. In the modes sentinels, async and redis,
+"""The classic partition experiment: five hosts, each with a data node and a client of that node. In the modes layout, async and redis,
 each host also has a sentinel, which its client asks for the primary.
 The primary and one replica are cut off from the other three hosts for half a minute, while all clients write. How many acknowledged writes are
 still there after the partition has healed?
@@ -11,7 +11,7 @@ import argparse, os, random, shutil, statistics, sys, threading, time
 import lab  # Also puts Benchmarks on the import path.
 from servers import TEST_SERVER
 
-MODES = ("quorum", "sentinels", "async", "redis")
+MODES = ("quorum", "layout", "async", "redis")
 HOSTS = ["h1", "h2", "h3", "h4", "h5"]
 
 

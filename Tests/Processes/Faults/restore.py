@@ -1,13 +1,13 @@
 #!/usr/bin/env python3
 """Backs up a cluster of three under load while its leaders are killed or stopped, and restores random moments.
 
-  restore.py --tern PATH [--seconds 60] [--moments 100] [--seed 1] [--place FOLDER-OR-rclone:…] [--from OLDER-SERVER] [--sentinels]
+  restore.py --tern PATH [--seconds 60] [--moments 100] [--seed 1] [--place FOLDER-OR-rclone:…] [--from OLDER-SERVER | --sentinels]
 
 One client appends the numbers 1, 2, … to a list, and notes when it sent each and when it was acknowledged. A restored list must be the
 beginning of the final one, have every number that was acknowledged before its moment, and none that was sent after it. With --from, the
 cluster starts with that earlier server, of 0.7.0 or later, and is upgraded one member at a time under the same load. Exits with 1 if
 anything differs.
---sentinels selects a fixed list of members with separate sentinels."""
+--sentinels selects Redis's layout: a primary, two replicas and three sentinels."""
 import argparse, datetime, glob, os, random, shutil, signal, subprocess, sys, tempfile, threading, time
 import lab  # Also puts Benchmarks on the import path.
 from resp import Client
@@ -43,12 +43,14 @@ def main():
     for name, default in (("seconds", 60), ("moments", 100), ("seed", 1)):
         parser.add_argument("--" + name, type=int, default=default)
     options = parser.parse_args()
+    if options.older and options.sentinels:
+        parser.error("--from cannot be combined with --sentinels, since the sentinels of 0.7.0 may lose writes")
     exit_on_sigterm()
     rng, folder = random.Random(options.seed), tempfile.mkdtemp(prefix="tern-restore-")
     options.place = options.place or os.path.join(folder, "backup")
     history, stopping = {}, threading.Event()
     backup = ("--tern-backup-dir", options.place)
-    cluster = lab.Cluster(options.older or options.tern, "sentinels" if options.sentinels else "quorum", down_after=1000,
+    cluster = lab.Cluster(options.older or options.tern, "layout" if options.sentinels else "quorum", down_after=1000,
                           lines=[] if options.older else ['tern-backup-dir "%s"' % options.place])
     with cluster:
         cluster.leader()

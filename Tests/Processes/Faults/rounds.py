@@ -1,14 +1,14 @@
 #!/usr/bin/env python3
 """Rounds of faults for three data nodes, and three sentinels in the modes that have them, each on its own host. Clients record every reply.
 
-  rounds.py [--modes quorum,swift,layout,embedded,sentinels,async,redis] [--rounds 50] [--seed 1] [--faults NAME,…] [--tern PATH] [--member PATH]
+  rounds.py [--modes quorum,swift,layout,embedded,async,redis] [--rounds 50] [--seed 1] [--faults NAME,…] [--tern PATH] [--member PATH]
             [--down-after 1500] [--minutes N] [--load RATE] [--loops N] [--line DIRECTIVE]… [--locks] [--keep] [--redis PATH] [--from PATH]
 
 Needs redis-py, and root for network namespaces; without them nothing is cut, and only processes are killed and stopped.
 
-In the modes quorum and swift the members use tern-join and tern-forward. The mode sentinels is a quorum with a fixed list and separate
-sentinels; layout has such sentinels and only Redis's directives, and embedded is the same in Swift programs; async and redis have such sentinels and no quorum. Each mode gets the same faults, in an order that the seed decides, each kind
-as often as the others:
+In the modes quorum and swift the members use tern-join and tern-forward. The mode layout has separate sentinels and only Redis's directives,
+and embedded is the same in Swift programs; async and redis have such sentinels and no quorum. Each mode gets the same faults, in an order
+that the seed decides, each kind as often as the others:
 
   kill        kill -9 of the primary, which is started again after a time
   sleep       SIGSTOP of the primary for longer than down-after-milliseconds, then SIGCONT
@@ -671,7 +671,7 @@ def main():
     parser.add_argument("--member", default=os.path.join(ROOT, ".build/release/tern-member"), help="for the modes swift and embedded")
     parser.add_argument("--redis", default=shutil.which("redis-server"), help="for the mode redis")
     parser.add_argument("--from", dest="old", help="the program from which the mode layout moves")
-    parser.add_argument("--modes", default="quorum,swift,layout,embedded,sentinels,async,redis")
+    parser.add_argument("--modes", default="quorum,swift,layout,embedded,async,redis")
     parser.add_argument("--rounds", type=int, default=50)
     parser.add_argument("--minutes", type=float, default=0, help="of each mode, instead of a number of rounds")
     parser.add_argument("--load", type=int, default=0, help="requests a second of a client that measures latencies")

@@ -1,12 +1,13 @@
 #!/usr/bin/env python3
 """Runs Samples/Tickets of two releases in one cluster, and checks that every acknowledged write is applied exactly once.
 
-  Tests/Processes/Faults/versions.py --old TICKETS --new TICKETS [--rounds 3] [--seed 1]
+  Tests/Processes/Faults/versions.py --old TICKETS --new TICKETS [--rounds 3] [--seed 1] [--from-list]
 
 The old release must be 0.7.0 or later.
 Each instance inserts tickets through its collection. The sample does nothing else, so a client on each instance's port updates and deletes
 them. In a round, the leadership passes from each release to the other, by a handover and by kill -9. Instances are upgraded and downgraded
 on their files in between. The members also compare their data, while the releases are mixed and after all are upgraded.
+With --from-list, the cluster begins with the fixed list of members that 0.7.0 had, and first moves to tern-join in a rolling upgrade.
 Exits with 1 if anything differs, or if an instance stops writing.
 """
 import argparse
@@ -54,10 +55,10 @@ class Run(NamedTuple):
 
 
 class TicketCluster(lab.Cluster):
-    def __init__(self, programs: dict[str, str]) -> None:
+    def __init__(self, programs: dict[str, str], first_release: str) -> None:
         super().__init__(programs["new"], password=os.urandom(8).hex())
         self.programs = programs
-        self.releases: dict[str, str] = dict.fromkeys(self.nodes, "old")
+        self.releases: dict[str, str] = dict.fromkeys(self.nodes, first_release)
         self.runs: list[Run] = []
         self.current: dict[str, Run] = {}
 
@@ -65,10 +66,11 @@ class TicketCluster(lab.Cluster):
         owner = f"{host}_{len(self.runs)}_{self.releases[host]}"
         run = Run(owner, self.releases[host], os.path.join(self.directory, owner + ".log"))
         environment = {name: value for name, value in os.environ.items() if not name.startswith("TERN_")}
+        variable = "TERN_CLUSTER_MEMBERS" if run.release == "listed" else "TERN_CLUSTER_JOIN"
+        environment[variable] = ",".join("%s:%d" % address for address in self.node_addresses())
         environment.update(
-            TERN_CLUSTER_JOIN=",".join("%s:%d" % address for address in self.node_addresses()), TERN_PORT=str(self.node(host)[1]),
-            TERN_DIRECTORY=os.path.join(self.directory, "node-" + host), TERN_PASSWORD=self.password, TERN_CLUSTER_FORWARD="yes",
-            OWNER=owner, INTERVAL_MS="1")
+            TERN_PORT=str(self.node(host)[1]), TERN_DIRECTORY=os.path.join(self.directory, "node-" + host), TERN_PASSWORD=self.password,
+            TERN_CLUSTER_FORWARD="yes", OWNER=owner, INTERVAL_MS="1")
         self.processes[kind, host] = spawn([self.programs[run.release]], run.log, env=environment)
         self.runs.append(run)
         self.current[host] = run
@@ -139,6 +141,15 @@ def await_writes(cluster: TicketCluster, editors: list[Editor], count: int) -> N
     wait_for(lambda: all(now >= then + count for now, then in zip(counts(), before, strict=True)), "an instance acknowledges no writes")
 
 
+def leave_list(cluster: TicketCluster, editors: list[Editor], rng: random.Random) -> None:
+    """Upgrades the instances in a random order, since a platform does not know which of them leads."""
+    await_writes(cluster, editors, 30)
+    for host in rng.sample(cluster.nodes, 3):
+        cluster.deploy(host, "new")
+        await_writes(cluster, editors, 30)
+    print("the fixed list has moved to tern-join", flush=True)
+
+
 def change_leaders(cluster: TicketCluster, editors: list[Editor], rng: random.Random, source: str, target: str) -> None:
     def write() -> None:
         await_writes(cluster, editors, rng.randrange(30, 100))
@@ -191,17 +202,21 @@ def main() -> None:
     parser.add_argument("--new", type=os.path.abspath, required=True)
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--seed", type=int, default=1)
+    parser.add_argument("--from-list", action="store_true")
     options = parser.parse_args()
     for path in (options.old, options.new):
         if not os.access(path, os.X_OK):
             parser.error(f"{path} is not a program")
     lab.end_on_signals()
     rng = random.Random(options.seed)
-    with TicketCluster({"old": options.old, "new": options.new}) as cluster:
+    programs = {"listed": options.old, "old": options.old, "new": options.new}
+    with TicketCluster(programs, "listed" if options.from_list else "old") as cluster:
         cluster.leader()
         editors = [Editor(cluster, host, cluster.nodes[index - 1]) for index, host in enumerate(cluster.nodes)]
         for editor in editors:
             editor.start()
+        if options.from_list:
+            leave_list(cluster, editors, rng)
         for source, target in [("old", "new"), ("new", "old")] * options.rounds:
             change_leaders(cluster, editors, rng, source, target)
         for host in cluster.nodes:
