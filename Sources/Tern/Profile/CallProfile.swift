@@ -51,7 +51,8 @@ package final class CallProfile: Sendable {
 
   func addRow(_ key: CallSiteTable.Key, _ site: CallSite, _ kind: CallKind, _ subject: String) -> Unmanaged<CallSiteRow>
   {
-    if let row: Unmanaged<CallSiteRow> = overflow.load(ordering: .acquiring) { return row }
+    // Another thread may have added the site's row, and then filled the table, since the caller's search.
+    if let row: Unmanaged<CallSiteRow> = overflow.load(ordering: .acquiring) { return table.search(key).row ?? row }
     return rows.withLock { rows in
       if let row: Unmanaged<CallSiteRow> = table.search(key).row ?? overflow.load(ordering: .relaxed) { return row }
       let row: CallSiteRow
