@@ -287,8 +287,8 @@ package.targets += [
   .testTarget(
     name: "SimulationTests",
     dependencies: [
-      "SimulationTrials", "TernBackup", "TernEngine", "TernFormats", "TernNode", "TernQuorum", "TernReplication",
-      "TernSentinel", "TernSimulation", "TestSupport",
+      "SimulationTrials", "TernBackup", "TernEngine", "TernFiles", "TernFormats", "TernNode", "TernQuorum",
+      "TernReplication", "TernSentinel", "TernSimulation", "TestSupport",
     ],
     path: "Tests/Runtime/SimulationTests"),
   .testTarget(

@@ -232,6 +232,8 @@ import Testing
       let start = try await Invocation.run(.tern, ["-"], input: text, in: directory)
       #expect(start.status == .exited(0))
       let connection = try await connectWhenUp(port, password: "secret")
+      // The server writes the file after it has opened its port.
+      try await waitUntil("the pid file") { (try? directory.read("pid"))?.last == UInt8(ascii: "\n") }
       let pid = try String(contentsOfFile: directory.file("pid"), encoding: .utf8)
       #expect(pid == "\(InfoFields(try await connection.command("INFO", "server").text ?? "")["process_id"])\n")
       _ = try? await connection.command("SHUTDOWN", "NOSAVE")

@@ -114,6 +114,7 @@ import Testing
   @Test func `indexes and records are searchable after a failover`() async throws {
     let cluster: SimulatedCluster = SimulatedCluster(
       seed: 1, clients: 0, durability: .quorum, modules: [.json, .search])
+    #expect(cluster.run(for: .seconds(60), untilSettled: true))
     let notes: TernRecords<Note> = cluster.keyspace.records(Note.self)
     try await cluster.keyspace.ftCreate(indexName: "i", on: .json, schema: [.text("$.title", as: "title")])
     for id in 1...2 {
