@@ -39,7 +39,7 @@ package final class NodeCore {
   /// The live stream from the primary.
   var stream = PrimaryStream()
   package internal(set) var syncs = IncomingSyncs()
-  /// Only with `tern-durability quorum`, or in a group that sentinels watch.
+  /// Only in a `tern-join` cluster, or in a group that sentinels watch.
   @exclusivity(unchecked) package internal(set) var quorum: QuorumNode?
   let watch: SentinelWatch
   var coordination: Coordination? { quorum?.coordination }

@@ -131,7 +131,7 @@ package struct RDBJob: Sendable {
   /// The format for the expiry times of hash fields.
   var fieldExpiries = RDBWriter.FieldExpiries.redis
   package var access = KeyAccessForm.none
-  /// The epoch of the data; 0 without `tern-durability quorum`.
+  /// The epoch of the data; 0 outside a group with a quorum.
   package var historyEpoch: UInt64 = 0
   /// The members of the quorum, if the log has changed them.
   package var membership: String?

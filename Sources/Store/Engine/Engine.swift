@@ -85,7 +85,7 @@ package final class Engine {
     package static let outOfMemory = Self(rawValue: 1 << 7)
     /// Every command is measured individually (SLOWLOG with a threshold below a millisecond).
     package static let timed = Self(rawValue: 1 << 8)
-    /// With `tern-durability quorum`, only the leader may serve reads, except for connections that accept Redis's
+    /// In a group with a quorum, only the leader may serve reads, except for connections that accept Redis's
     /// guarantees.
     package static let notLeader = Self(rawValue: 1 << 9)
     /// A primary that has started empty, or with older data than a replica has. Even PING is refused, so that sentinels

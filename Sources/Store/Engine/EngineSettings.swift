@@ -49,7 +49,7 @@ package struct EngineSettings: Sendable {
   package var isCronPaused = false
   /// DEBUG SET-SKIP-CHECKSUM-VALIDATION: ignores the checksums of RDB files.
   package var skipsChecksums = false
-  /// `tern-durability quorum`.
+  /// Whether the node can commit writes by a quorum: in a `tern-join` cluster, or in a group that sentinels watch.
   package var offersQuorum = false
   package init() {}
 }

@@ -39,13 +39,6 @@ package struct SocketAddress: Sendable {
     return tern_local_address(descriptor, &address.native) == 0 ? address : nil
   }
 
-  /// Whether a socket can be bound to it.
-  package var isOfThisHost: Bool {
-    guard let descriptor: Int32 = try? Sockets.open(for: self) else { return true }
-    defer { Descriptor.close(descriptor) }
-    return (try? Sockets.bind(descriptor, to: self)) != nil
-  }
-
   /// The numeric address; nil for a unix socket.
   package var ip: String? { parts?.ip }
   package var port: Int? { parts?.port }

@@ -21,7 +21,7 @@ struct FakeRedis {
   /// The reply to PING.
   var pong = RESPValue.simpleString(Array("PONG".utf8))
   var received: [[String]] = []
-  /// nil: it runs without `tern-durability quorum`.
+  /// nil: it is not part of a quorum.
   var member: FakeMember?
   /// The reply to FAILOVER, if it is refused.
   var handoverRefusal: String?

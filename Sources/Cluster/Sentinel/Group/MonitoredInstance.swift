@@ -32,7 +32,7 @@ package struct MonitoredInstance: Sendable {
   // Primaries and replicas, from their INFO.
   var info: NodeInfo
   var replication: ReplicationInfo
-  /// nil for a node that runs without `tern-durability quorum`.
+  /// nil for a node that is not part of a quorum.
   package var quorum: QuorumReport?
   var member = MemberState()
   /// The progress of a replica with its new primary during a failover.

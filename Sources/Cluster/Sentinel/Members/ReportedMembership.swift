@@ -1,6 +1,6 @@
 package import TernQuorum
 
-/// The members of a group with `tern-durability quorum`, as last reported. They are saved. Otherwise a sentinel that
+/// The members of a group with a quorum, as last reported. They are saved. Otherwise a sentinel that
 /// restarts while no member is reachable would treat the group as one without a quorum, and might promote any replica.
 package struct ReportedMembership: Hashable, Sendable {
   /// Without names if no member has reported them.

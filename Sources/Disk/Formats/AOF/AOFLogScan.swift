@@ -6,7 +6,7 @@ internal import TernEngine
 /// id:
 ///
 ///     #TERN:<replication id>:<offset>\r\n
-///     #TERN:<replication id>:<history epoch>:<offset>\r\n      with `tern-durability quorum`
+///     #TERN:<replication id>:<history epoch>:<offset>\r\n      in a group with a quorum
 ///
 /// All following bytes belong to the log from that offset on, except other lines with `#`, which Redis ignores. A file
 /// without such a line was written by another server; then nothing is known until the next one. An increment without

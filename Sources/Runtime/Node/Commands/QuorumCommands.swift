@@ -11,7 +11,7 @@ enum QuorumCommands {
   static let all: [CommandSpec] = [
     CommandSpec(
       "TERN", arity: -2, flags: [], group: .server, since: "7.0.0",
-      summary: "Holds the commands of 'tern-durability quorum'.",
+      summary: "Holds the commands of clusters and of groups that sentinels watch.",
       complexity: "Depends on subcommand.",
       subcommands: [
         CommandSpec(

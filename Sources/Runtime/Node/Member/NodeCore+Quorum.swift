@@ -2,7 +2,7 @@ internal import TernEngine
 package import TernQuorum
 package import TernReplication
 
-/// Connects a node with `tern-durability quorum` to its `QuorumMachine`. This extension passes events to the machine
+/// Connects a member of a group with a quorum to its `QuorumMachine`. This extension passes events to the machine
 /// and carries out the actions that it returns, under the node's lock. The machine's times are `steadyTime`.
 ///
 /// A member's *promise* is the highest epoch that it has agreed to, which it stores on disk. A *marker* is the first

@@ -30,7 +30,7 @@ package struct QuorumLedger {
   package private(set) var refusedStarts = 0
   /// A test has changed a member's data outside the log, so comparisons are expected to find differences.
   var hasDamagedData: Bool = false
-  /// The identity of the cluster that has committed, with discovery.
+  /// The identity of the `tern-join` cluster that has committed.
   var cluster: String?
   /// The scene causes alarms on purpose, and answers them itself.
   var expectsAlarms: Bool = false

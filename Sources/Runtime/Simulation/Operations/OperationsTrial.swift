@@ -2,7 +2,7 @@ internal import TernEngine
 internal import TernNode
 package import TernQuorum
 
-/// One seed for an ordinary day of a cluster with discovery: one scenario that must need no operator, or call for one.
+/// One seed for an ordinary day of a `tern-join` cluster: one scenario that must need no operator, or call for one.
 package struct OperationsTrial: Sendable {
   package enum Scenario: CaseIterable, Sendable {
     /// Machines are replaced by a platform that trusts the readiness probe.

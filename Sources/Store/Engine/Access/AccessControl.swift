@@ -13,7 +13,7 @@ package final class AccessControl {
   /// Called after a user was added, changed or removed while the server runs.
   package var onChange: (() -> Void)?
   package var group: GroupAccess = GroupAccess()
-  /// Only in a cluster with discovery.
+  /// Only in a `tern-join` cluster.
   @exclusivity(unchecked) package var authority: (any UserAuthority)?
 
   package enum FileCommand: Sendable {

@@ -11,7 +11,7 @@ package enum UserChange: Equatable, Sendable {
   package static let channel: String = "__tern:users"
 }
 
-/// The node's part in the users of a cluster with discovery. Other servers have none, and change their users as Redis
+/// The node's part in the users of a `tern-join` cluster. Other servers have none, and change their users as Redis
 /// does.
 package protocol UserAuthority: AnyObject {
   /// False while the node follows a server that does not share users.

@@ -1,6 +1,6 @@
 internal import TernEngine
 
-/// CLIENT DURABILITY: the guarantee that replies on this connection have (`tern-durability quorum`).
+/// CLIENT DURABILITY: the guarantee that replies on this connection have, in a group with a quorum.
 extension ClientCommands {
   static let durabilitySpec = CommandSpec(
     "DURABILITY", arity: 3, flags: [.noScript, .loading, .stale, .sentinel], categories: [.connection],
