@@ -1,8 +1,9 @@
 // A closed loop of writes over many connections: each connection has one request under way. Prints one line: requests a second, microseconds
 // at p50 and p99, and errors.
 //
-//   cc -O2 -o load load.c && ./load PORT CONNECTIONS SECONDS WAY VALUE_BYTES
+//   cc -O2 -o load load.c && ./load PORT CONNECTIONS SECONDS WAY VALUE_BYTES [DEPTH]
 //
+// With a DEPTH, a request is a pipeline of that many SETs, and the rate counts each of them.
 // The ways: 0 is SET. 1 adds WAIT 1 0 and 2 adds WAITAOF 1 1 0, in the same write; the request is over when both are answered. 3 is etcd's Put.
 #include "etcd.h"
 
@@ -20,15 +21,19 @@ static connection all[connections_max];
 static uint32_t *times;  // microseconds of each request
 static char request[value_max + 256];
 static char value[value_max];
-static int value_bytes, way;
+static int value_bytes, way, depth = 1;
 
 static void send_request(connection *c) {
   static const char *const waits[] = {"", "*3\r\n$4\r\nWAIT\r\n$1\r\n1\r\n$1\r\n0\r\n", "*4\r\n$7\r\nWAITAOF\r\n$1\r\n1\r\n$1\r\n1\r\n$1\r\n0\r\n"};
-  char key[17];
-  snprintf(key, sizeof key, "key:%012u", (unsigned)(next_random() % 100000));
-  int length = way == way_etcd ? (int)etcd_request(&c->etcd, key, value, value_bytes, request)
-                               : sprintf(request, "*3\r\n$3\r\nSET\r\n$16\r\n%s\r\n$%d\r\n%.*s\r\n%s", key, value_bytes, value_bytes, value, waits[way]);
-  c->lines = way == 2 ? 4 : 1 + way;
+  int length = 0;
+  for (int i = 0; i < depth; i++) {
+    char key[17];
+    snprintf(key, sizeof key, "key:%012u", (unsigned)(next_random() % 100000));
+    length += way == way_etcd ? (int)etcd_request(&c->etcd, key, value, value_bytes, request)
+                              : sprintf(request + length, "*3\r\n$3\r\nSET\r\n$16\r\n%s\r\n$%d\r\n%.*s\r\n%s", key, value_bytes, value_bytes,
+                                        value, i == depth - 1 ? waits[way] : "");
+  }
+  c->lines = depth + (way == 2 ? 3 : way);
   c->line_begins = 1;
   c->sent = now();
   // One small request under way for each connection: the socket's buffer has room.
@@ -50,15 +55,17 @@ static int receive(connection *c, uint64_t *errors) {
 }
 
 int main(int count, char **arguments) {
-  if (count != 6) {
-    fprintf(stderr, "usage: load PORT CONNECTIONS SECONDS WAY VALUE_BYTES\n");
+  if (count != 6 && count != 7) {
+    fprintf(stderr, "usage: load PORT CONNECTIONS SECONDS WAY VALUE_BYTES [DEPTH]\n");
     return 2;
   }
   int port = atoi(arguments[1]), connections = atoi(arguments[2]);
   double seconds = atof(arguments[3]);
   way = atoi(arguments[4]);
   value_bytes = atoi(arguments[5]);
-  if (port < 1 || port > 65535 || connections < 1 || connections > connections_max || seconds <= 0 || value_bytes < 1 ||
+  if (count == 7) depth = atoi(arguments[6]);
+  int is_depth_valid = depth == 1 || (depth > 1 && way != way_etcd && (int64_t)depth * (value_bytes + 64) <= value_max);
+  if (!is_depth_valid || port < 1 || port > 65535 || connections < 1 || connections > connections_max || seconds <= 0 || value_bytes < 1 ||
       value_bytes > (way == way_etcd ? 127 : value_max) || way < 0 || way > way_etcd) {
     fprintf(stderr, "load: an argument is out of range\n");
     return 2;
@@ -99,6 +106,6 @@ int main(int count, char **arguments) {
     return 1;
   }
   qsort(times, kept, sizeof *times, compare_times);
-  printf("%.0f %u %u %llu\n", (double)finished / seconds, times[kept / 2], times[kept * 99 / 100], (unsigned long long)errors);
+  printf("%.0f %u %u %llu\n", (double)finished * depth / seconds, times[kept / 2], times[kept * 99 / 100], (unsigned long long)errors);
   return 0;
 }

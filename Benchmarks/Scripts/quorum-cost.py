@@ -2,6 +2,7 @@
 """What an acknowledgement by a quorum costs: SET of one value after the other on 1, 50 and 500 connections, three nodes on one machine.
 
   quorum-cost.py [--tern PATH] [--rounds 3] [--seconds 4] [--connections 1,50,500] [--value 64] [--appendfsync no|everysec|always]
+                 [--pipeline 1] [--modes quorum,layout,async,redis]
 
   quorum      tern-server with tern-join: SET, answered when two of three members hold it
   layout      tern-server with two replicas and three sentinels: SET, answered when two of the three hold it
@@ -20,8 +21,8 @@ from servers import RELEASE_SERVER, compiled
 WAYS = {"quorum": [("quorum", 0)], "layout": [("layout", 0)], "async": [("async", 0), ("async+WAIT", 1)], "redis": [("redis", 0), ("redis+WAIT", 1)]}
 
 
-def measure(load, port, connections, seconds, waits, value):
-    command = [load, port, connections, seconds, waits, value]
+def measure(load, port, connections, seconds, waits, value, depth):
+    command = [load, port, connections, seconds, waits, value, depth]
     result = subprocess.run([str(word) for word in command], capture_output=True, text=True, timeout=seconds + 60)
     if result.returncode:
         raise SystemExit("load: " + result.stderr.strip())
@@ -39,6 +40,8 @@ def main():
     parser.add_argument("--connections", default="1,50,500")
     parser.add_argument("--value", type=int, default=64)
     parser.add_argument("--appendfsync", choices=["no", "everysec", "always"])
+    parser.add_argument("--pipeline", type=int, default=1, help="SETs in each request; one WAIT follows them all")
+    parser.add_argument("--modes", default=",".join(WAYS))
     parser.add_argument("--base-port", type=int, default=24000, dest="base")
     options = parser.parse_args()
     try:
@@ -54,7 +57,7 @@ def main():
     try:
         load = compiled("load.c", folder)
         for number in range(options.rounds):
-            modes = list(WAYS)
+            modes = [mode for mode in WAYS if mode in options.modes.split(",")]
             for mode in modes[number % len(modes):] + modes[:number % len(modes)]:
                 program = shutil.which("redis-server") if mode == "redis" else options.tern
                 with lab.Cluster(program, mode, down_after=5000, failover_timeout=10000, base=options.base, lines=lines) as cluster:
@@ -62,7 +65,7 @@ def main():
                     time.sleep(0.5)
                     for connections in counts:
                         for way, waits in WAYS[mode]:
-                            result = measure(load, cluster.node(primary)[1], connections, options.seconds, waits, options.value)
+                            result = measure(load, cluster.node(primary)[1], connections, options.seconds, waits, options.value, options.pipeline)
                             seen.setdefault((way, connections), []).append(result)
                             print("round %d %4d connections %-11s %8.0f a second, p50 %.3f ms, p99 %.3f ms" % ((number + 1, connections, way) + result), flush=True)
                     if cluster.primary() != primary:
