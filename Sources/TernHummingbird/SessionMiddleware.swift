@@ -16,19 +16,44 @@ public final class RequestSession<Value: Codable & Sendable>: Sendable {
   public init() {}
 
   /// The session's value; `nil` if there is no session.
+  ///
+  /// A login must not keep the session's id, which somebody else may know. So the session gets a new id when you assign
+  /// a whole value, or set an optional property that was nil, as in `value?.user = name`. Other changes in place, such
+  /// as `value?.cart.append(item)`, keep the id.
   public var value: Value? {
     get { state.withLock { $0.value } }
-    set {
-      state.withLock { state in
-        state.value = newValue
-        state.isChanged = true
-      }
+    set { store(newValue, needsID: true) }
+    _modify {
+      let old: Value? = state.withLock { $0.value }
+      var new: Value? = old
+      defer { store(new, needsID: !Self.emptyProperties(of: old).isSubset(of: Self.emptyProperties(of: new))) }
+      yield &new
     }
   }
 
-  /// Gives the session a new id, which is sent with the response. Call this method after the user signs in, so that the
-  /// previous id is useless to anyone who knew it. The call also keeps the new user's session from inheriting stored
-  /// fields of the previous user that this version of the program does not declare.
+  private func store(_ value: Value?, needsID: Bool) {
+    state.withLock { state in
+      state.value = value
+      state.isChanged = true
+      state.needsID = state.needsID || needsID
+    }
+  }
+
+  /// The names of the value's optional properties that are nil.
+  private static func emptyProperties(of value: Value?) -> Set<String> {
+    guard let value else { return [] }
+    let empty: [Mirror.Child] = Mirror(reflecting: value).children.filter { property in
+      let mirror = Mirror(reflecting: property.value)
+      return mirror.displayStyle == .optional && mirror.children.isEmpty
+    }
+    return Set(empty.compactMap(\.label))
+  }
+
+  /// Gives the session a new id, which is sent with the response. Call this after a change in place that grants rights,
+  /// such as `value?.isAdministrator = true`. The previous id then becomes useless to anyone who knew it.
+  ///
+  /// A changed session with a new id may be another user's. So it loses the stored fields that this version of the
+  /// program does not declare.
   public func renewID() { state.withLock { $0.needsID = true } }
 
   fileprivate func begin(_ value: Value?) { state.withLock { $0 = State(value: value) } }

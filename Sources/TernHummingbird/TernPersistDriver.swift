@@ -2,7 +2,8 @@ public import Hummingbird
 public import Tern
 
 /// A Hummingbird `PersistDriver` that stores values in Tern, where they outlive a request and all instances share them.
-/// Each value is stored at `{tern:persist}:value:KEY`.
+/// Each value is stored at `{tern:persist}:value:KEY`. The keys of HummingbirdAuth's sessions, which begin with `hbs.`,
+/// contain the session's id, so only their hashes are stored.
 ///
 /// ```swift
 /// let persist = TernPersistDriver(node.keyspace)
@@ -17,7 +18,12 @@ public struct TernPersistDriver: PersistDriver {
   /// Creates a driver that stores its values in a program's keyspace.
   public init(_ store: TernKeyspace) { self.store = store.with(consistency: .leader) }
 
-  private static func name(_ key: String) -> Bytes { Bytes("{tern:persist}:value:" + key) }
+  private func storedName(of key: String) async throws -> Bytes {
+    let plain = Bytes("{tern:persist}:value:" + key)
+    // A session that release 0.7.0 has begun keeps its name.
+    guard key.hasPrefix("hbs."), try await store.run(.exists(keys: [plain])) == 0 else { return plain }
+    return Bytes("{tern:persist}:digest:\(Bytes(key).digest)")
+  }
 
   private func decoded<Object: Codable>(_ bytes: Bytes, as type: Object.Type) throws -> Object {
     do { return try store.coder.value(type, in: bytes, at: "") } catch { throw PersistError.invalidConversion }
@@ -33,11 +39,12 @@ public struct TernPersistDriver: PersistDriver {
   ///   while there is no leader.
   public func create<Object: Codable & Sendable>(key: String, value: Object, expires: Duration?) async throws {
     let bytes = try store.coder.bytes(of: value)
+    let name: Bytes = try await storedName(of: key)
     let reply =
       if let expires {
-        try await store.run(.command("SET", Self.name(key), bytes, "NX", "PX", Self.milliseconds(expires)))
+        try await store.run(.command("SET", name, bytes, "NX", "PX", Self.milliseconds(expires)))
       } else {
-        try await store.run(.command("SET", Self.name(key), bytes, "NX"))
+        try await store.run(.command("SET", name, bytes, "NX"))
       }
     if reply.isNull { throw PersistError.duplicate }
   }
@@ -46,10 +53,11 @@ public struct TernPersistDriver: PersistDriver {
   /// time.
   public func set<Object: Codable & Sendable>(key: String, value: Object, expires: Duration?) async throws {
     let bytes = try store.coder.bytes(of: value)
+    let name: Bytes = try await storedName(of: key)
     if let expires {
-      try await store.run(.command("SET", Self.name(key), bytes, "PX", Self.milliseconds(expires)))
+      try await store.run(.command("SET", name, bytes, "PX", Self.milliseconds(expires)))
     } else {
-      try await store.run(.command("SET", Self.name(key), bytes, "KEEPTTL"))
+      try await store.run(.command("SET", name, bytes, "KEEPTTL"))
     }
   }
 
@@ -58,7 +66,8 @@ public struct TernPersistDriver: PersistDriver {
   /// - Throws: `PersistError.invalidConversion` if the value cannot be decoded as `type`; a `TernError` if the request
   ///   fails, such as `unavailable` while there is no leader.
   public func get<Object: Codable & Sendable>(key: String, as type: Object.Type) async throws -> Object? {
-    guard let bytes = try await store.run(.command("GET", Self.name(key))).bytes else { return nil }
+    let name: Bytes = try await storedName(of: key)
+    guard let bytes = try await store.run(.command("GET", name)).bytes else { return nil }
     return try decoded(bytes, as: type)
   }
 
@@ -70,12 +79,15 @@ public struct TernPersistDriver: PersistDriver {
   public func getWithTTL<Object: Codable & Sendable>(
     key: String, as type: Object.Type
   ) async throws -> (object: Object, ttl: Duration?)? {
-    let (value, milliseconds): (Reply, Int) = try await store.pipeline(
-      .command("GET", Self.name(key)), .pttl(Self.name(key)))
+    let name: Bytes = try await storedName(of: key)
+    let (value, milliseconds): (Reply, Int) = try await store.pipeline(.command("GET", name), .pttl(name))
     guard let bytes: Bytes = value.bytes else { return nil }
     return (try decoded(bytes, as: type), milliseconds < 0 ? nil : .milliseconds(milliseconds))
   }
 
   /// Removes a key, if it exists.
-  public func remove(key: String) async throws { try await store.run(.command("DEL", Self.name(key))) }
+  public func remove(key: String) async throws {
+    let name: Bytes = try await storedName(of: key)
+    try await store.run(.command("DEL", name))
+  }
 }

@@ -63,8 +63,9 @@ public struct RateDecision: Codable, Hashable, Sendable {
 
 /// Counts a request against a limit, if it is allowed.
 ///
-/// A client's state is in the key `{tern:rate}:LIMITER:CLIENT`. For a sliding window, the key holds the window's
-/// counts. For a token bucket, it holds the time at which the bucket is full again, in microseconds.
+/// A client's state is in the key `{tern:rate}:LIMITER:CLIENT`, where the client is a digest. For a sliding window, the
+/// key holds the window's counts. For a token bucket, it holds the time at which the bucket is full again, in
+/// microseconds.
 package struct TakeRate: CustomCommand {
   package static let name = "RATE.TAKE"
   package var limiter: Bytes

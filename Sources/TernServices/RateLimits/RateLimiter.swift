@@ -22,12 +22,13 @@ public struct RateLimiter: Sendable {
   /// The call does not wait for a quorum, so a failover may lose the requests that were counted just before it.
   ///
   /// - Parameters:
-  ///   - client: identifies the client; any bytes, such as an address, a user name or an API key.
+  ///   - client: identifies the client; any bytes, such as an address, a user name or an API key. Only their hash is
+  ///     stored.
   ///   - cost: how much of the limit the request uses; 0 only checks the limit.
   /// - Throws: a `TernError` if the request fails, such as `unavailable` while there is no leader.
   public func take(_ client: some KeyspaceBytes, cost: Int = 1) async throws -> RateDecision {
     let decision = try await services.run(
-      TakeRate(limiter: name, client: Bytes(client), rule: rule, cost: cost), durability: .async)
+      TakeRate(limiter: name, client: Bytes(client).digest, rule: rule, cost: cost), durability: .async)
     (decision.isAllowed ? allowed : refused).add()
     return decision
   }

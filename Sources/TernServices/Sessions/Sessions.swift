@@ -15,11 +15,11 @@ public struct Sessions<Value: Codable & Sendable>: Sendable {
 
   /// Begins a new session that holds `value`.
   ///
-  /// - Returns: the session's id, which cannot be guessed: 192 random bits, in characters that cookies allow.
+  /// - Returns: the session's id, which cannot be guessed: 256 random bits, in characters that cookies allow.
   public func begin(_ value: Value) async throws -> String { try await begin(stored: coder.bytes(of: value)) }
 
   package func begin(stored: Bytes) async throws -> String {
-    let id = (0..<3).map { _ in
+    let id = (0..<4).map { _ in
       let digits = String(UInt64.random(in: .min ... .max), radix: 36)
       return String(repeating: "0", count: 13 - digits.count) + digits
     }.joined()
@@ -93,8 +93,13 @@ public struct Sessions<Value: Codable & Sendable>: Sendable {
   public func end(_ id: String) async throws -> Bool { try await services.run(EndSession(key: key(id))) }
 
   private static var moduleKeys: ModuleKeys { ModuleKeys("sessions") }
-  /// The key that holds a session's value: `{tern:sessions}:NAME:ID`.
-  private func key(_ id: String) -> Bytes { Self.moduleKeys.key(ModuleKeys.inner(name), Bytes(id)) }
+  /// The key that holds a session's value: `{tern:sessions}:NAME:DIGEST`, with the digest of the id.
+  private func key(_ id: String) -> Bytes {
+    // The ids of release 0.7.0 have 39 characters, and are stored as they are. A digest has another length, so it
+    // cannot serve as an id.
+    let isStoredPlain: Bool = id.utf8.count == 39
+    return Self.moduleKeys.key(ModuleKeys.inner(name), isStoredPlain ? Bytes(id) : Bytes(id).digest)
+  }
 
   private var coder: any ValueCoder { services.coder }
   /// Errors do not name the id, which is a secret.

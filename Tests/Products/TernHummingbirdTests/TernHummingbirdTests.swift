@@ -143,7 +143,6 @@ private func started() throws -> Node {
     router.add(middleware: SessionMiddleware(Services(node.keyspace).sessions("web", of: User.self)))
     router.post("/login/:name") { _, context in
       context.session.value = User(name: try context.parameters.require("name"))
-      context.session.renewID()
       return "welcome"
     }
     router.get("/") { _, context in context.session.value?.name ?? "nobody" }
@@ -162,7 +161,7 @@ private func started() throws -> Node {
     }
     #expect(try await ask(.get, "/", nil) == ("nobody", nil))
     let first = try #require(try await ask(.post, "/login/ada", "chosen-by-somebody-else").cookie)
-    #expect(first.count == 39 && first != "chosen-by-somebody-else")
+    #expect(first.count == 52 && first != "chosen-by-somebody-else")
     #expect(try await ask(.get, "/", first) == ("ada", nil))
     let second = try #require(try await ask(.post, "/login/eve", first).cookie)
     #expect(try await ask(.get, "/", first).text == "nobody")
@@ -199,8 +198,9 @@ private func started() throws -> Node {
     router.add(middleware: SessionMiddleware(Services(node.keyspace).sessions("web", of: User.self)))
     router.get("/:action") { _, context in
       let action: String = try context.parameters.require("action")
-      if action == "rename" || action == "login" { context.session.value = User(name: "eve") }
-      if action == "renew" || action == "login" { context.session.renewID() }
+      if action == "rename" { context.session.value?.name = "eve" }
+      if action == "login" { context.session.value = User(name: "eve") }
+      if action == "renew" { context.session.renewID() }
       if action == "logout" { context.session.value = nil }
       return context.session.value?.name ?? "nobody"
     }
@@ -223,6 +223,61 @@ private func started() throws -> Node {
     #expect(try await after("logout", unreadable) == nil)
   }
 
+  private struct Visit: Codable, Sendable {
+    var user: String?
+    var cart: [String] = []
+  }
+
+  private struct VisitContext: SessionRequestContext {
+    var coreContext: CoreRequestContextStorage
+    let session = RequestSession<Visit>()
+    init(source: Source) { coreContext = .init(source: source) }
+  }
+
+  @Test(arguments: ["login", "buy"])
+  func `a visitor's session gets a new id when it gains a user, and not otherwise`(action: String) async throws {
+    let node = try started()
+    defer { node.stop() }
+    let sessions = Services(node.keyspace).sessions("web", of: Visit.self)
+    let router = Router(context: VisitContext.self)
+    router.add(middleware: SessionMiddleware(sessions))
+    router.post("/") { _, context in
+      if action == "login" { context.session.value?.user = "ada" } else { context.session.value?.cart.append("pen") }
+      return "done"
+    }
+    let id = try await sessions.begin(Visit())
+    let response = try await RouterClient(router).execute(uri: "/", method: .post, headers: [.cookie: "session=\(id)"])
+    #expect((response.headers[.setCookie] != nil) == (action == "login"))
+    #expect(try await sessions.use(id)?.cart == (action == "login" ? nil : ["pen"]))
+  }
+
+  @Test func `no key's name is a login, and the sessions of 0_7_0 stay valid`() async throws {
+    let node = try started()
+    defer { node.stop() }
+    let services = Services(node.keyspace)
+    let sessions = services.sessions("web", of: User.self)
+    let persist = TernPersistDriver(node.keyspace)
+    let id = try await sessions.begin(User(name: "ada"))
+    _ = try await services.rateLimiter("api", .slidingWindow(5, per: .seconds(60))).take("Bearer canary")
+    try await persist.set(key: "hbs.canary", value: "ada", expires: nil)
+    #expect(try await persist.get(key: "hbs.canary", as: String.self) == "ada")
+    let names = try await node.keyspace.keys(pattern: "*").map { String($0) }
+    #expect(names.count == 3)
+    for name in names {
+      #expect(!name.contains(id))
+      #expect(!name.contains("canary"))
+      #expect(try await sessions.use(String(try #require(name.split(separator: ":").last))) == nil)
+    }
+
+    let oldID = String(repeating: "a", count: 39)
+    try await node.keyspace.set("{tern:sessions}:web:" + oldID, #"{"name":"eve"}"#)
+    try await node.keyspace.set("{tern:persist}:value:hbs.old", "7")
+    #expect(try await sessions.use(oldID)?.name == "eve")
+    #expect(try await persist.get(key: "hbs.old", as: Int.self) == 7)
+    try await persist.remove(key: "hbs.old")
+    #expect(try await persist.get(key: "hbs.old", as: Int.self) == nil)
+  }
+
   @Test func `the example of the page works`() async throws {
     let node = try started()
     defer { node.stop() }
@@ -240,7 +295,6 @@ private func started() throws -> Node {
     router.get("ready") { _, _ -> HTTPResponse.Status in try node.health.isReady ? .ok : .serviceUnavailable }
     router.post("login") { request, context in
       context.session.value = User(name: "ada")
-      context.session.renewID()  // an id from before the login becomes useless
       return "welcome"
     }
 
