@@ -1,3 +1,4 @@
+import Foundation
 import SampleSupport
 
 /// The web consoles of the members that have one.
@@ -19,14 +20,22 @@ struct ClusterConsoles: Sendable {
 
   /// Where to look, for the terminal.
   func lines(_ layout: ClusterLayout) -> [String] {
-    let sentinel = layout.sentinels.lazy.compactMap { ports[$0] }.first
+    let sentinel: String? = layout.sentinels.lazy.compactMap { link(of: $0, layout) }.first
     let servers = layout.redis.compactMap { member in ports[member].map { "\(member.name) http://127.0.0.1:\($0)" } }
     var lines: [String] = []
-    if let sentinel { lines.append("in a browser: http://127.0.0.1:\(sentinel)     shows the cluster") }
+    if let sentinel { lines.append("in a browser: \(sentinel)  shows the cluster") }
     if !servers.isEmpty {
       lines.append(
         "              \(servers.joined(separator: "  ·  "))     the password is '\(ClusterLayout.password)'")
     }
     return lines
+  }
+
+  /// A sentinel has no password, so its console needs the link with a token that it has logged at its latest start.
+  private func link(of sentinel: ClusterLayout.Member, _ layout: ClusterLayout) -> String? {
+    guard ports[sentinel] != nil else { return nil }
+    let log: String? = try? String(contentsOfFile: layout.logFile(of: sentinel), encoding: .utf8)
+    let line: Substring? = log?.split(separator: "\n").last { $0.contains("Web console: ") }
+    return line?.split(separator: " ").last.map(String.init)
   }
 }

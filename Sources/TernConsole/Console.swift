@@ -47,8 +47,8 @@ public final class Console: Service, Sendable {
     /// A follower's console can write only with `tern-forward yes`. It reports a change as saved once a quorum has the
     /// change.
     public var allowsWrites = false
-    /// Whether viewers must log in as a user of the node; true by default. A viewer on the node's own machine need not
-    /// log in if the node has no password. If this is false, every request has all permissions, so the program must
+    /// Whether viewers must log in as a user of the node; true by default. If the node has no password, viewers need
+    /// the console's ``Console/link`` instead. If this is false, every request has all permissions, so the program must
     /// authenticate its users itself.
     public var requiresLogin = true
     /// The maximum number of console pages that may be open at once; 64 by default. Further pages get the HTTP status
@@ -69,6 +69,8 @@ public final class Console: Service, Sendable {
   package let site: ConsoleSite
   private let configuration: Configuration
   private let boundPort = Mutex<Int?>(nil)
+  /// The path at which the program has mounted the console, with slashes at both ends.
+  let mountPath: Mutex<String?> = Mutex(nil)
 
   /// Creates a console for a node. The node need not have started yet.
   ///
@@ -103,6 +105,16 @@ public final class Console: Service, Sendable {
   /// own.
   public var port: Int? { boundPort.withLock { $0 } }
 
+  /// The address at which a browser opens the console. The console logs it when it starts.
+  ///
+  /// If the node has no password, the link contains a token that admits its holder, so treat it as a password. The
+  /// token is new in each run of the program. Without a port of the console's own, the link is a path on the
+  /// application's port, or nil if the console is not mounted.
+  public var link: String? {
+    let own: String? = port.map { "http://\(ServerAddress(host: configuration.host, port: $0).bracketed)/" }
+    return (own ?? mountPath.withLock { $0 }).map(site.link)
+  }
+
   /// Serves the console until the service shuts down.
   ///
   /// - Throws: `addressUnavailable` if the port cannot be opened, or if other machines could use the console without a
@@ -119,6 +131,7 @@ public final class Console: Service, Sendable {
     } else {
       site.start()
     }
+    if let link { site.log("Web console: \(link)") }
     try? await gracefulShutdown()
     boundPort.withLock { $0 = nil }
     server?.stop()

@@ -1,6 +1,7 @@
 internal import HTTPTypes
 public import Hummingbird
 internal import NIOCore
+internal import Synchronization
 internal import TernWeb
 
 extension RouterMethods {
@@ -12,20 +13,21 @@ extension RouterMethods {
   /// let app = Application(router: router, services: [node, console])
   /// ```
   ///
-  /// Viewers log in as users of the node. If the request context conforms to `RemoteAddressRequestContext` and the node
-  /// has no password, viewers on the same machine need not log in.
+  /// Viewers log in as users of the node. If the node has no password, they need the console's ``Console/link``.
   ///
   /// - Parameter path: the console's base path, which must not contain route parameters.
   @discardableResult
   public func addConsole(_ console: Console, at path: String = "tern") -> Self {
     let base = path.split(separator: "/").joined(separator: "/")
+    console.mountPath.withLock { $0 = base.isEmpty ? "/" : "/\(base)/" }
     @Sendable func answer(_ request: Request, _ path: String, _ context: Context) async throws -> Response {
       try await console.respond(to: request, path, (context as? any RemoteAddressRequestContext)?.remoteAddress)
     }
     on(RouterPath(base), method: .get) { request, context in
       // The page's addresses are relative.
       guard request.uri.path.hasSuffix("/") else {
-        return Response(status: .permanentRedirect, headers: [.location: "\(base.split(separator: "/").last ?? "")/"])
+        let target: String = "\(base.split(separator: "/").last ?? "")/" + (request.uri.query.map { "?" + $0 } ?? "")
+        return Response(status: .permanentRedirect, headers: [.location: target])
       }
       return try await answer(request, "", context)
     }
@@ -55,8 +57,9 @@ extension Console {
       ?? "?"
     let answer = await site.respond(
       to: WebRequest(
-        method: request.method.rawValue, path: path, headers: headers, body: Array(body.readableBytesView),
-        peer: peer, isEncrypted: request.head.scheme == "https" || headers["x-forwarded-proto"] == "https"))
+        method: request.method.rawValue, path: path, query: request.uri.query ?? "", headers: headers,
+        body: Array(body.readableBytesView), peer: peer,
+        isEncrypted: request.head.scheme == "https" || headers["x-forwarded-proto"] == "https"))
     var fields = HTTPFields()
     for (name, value) in answer.headers {
       if let name = HTTPField.Name(name) { fields.append(HTTPField(name: name, value: value)) }

@@ -12,7 +12,7 @@ internal import TernNode
 package final class ConsoleSite: Sendable {
   package struct Settings: Sendable {
     package enum Entry: Sendable {
-      /// Viewers log in, unless they are on this machine and no user of the node has a password.
+      /// Viewers log in, or bring the token of the printed link if the default user has no password.
       case login
       /// Every request has all rights: the program has admitted the viewer.
       case open
@@ -37,6 +37,8 @@ package final class ConsoleSite: Sendable {
   let logins = Logins()
   /// The CSRF token that is used instead of a login's token where no login is needed.
   let csrfToken = Logins.secret()
+  /// Admits a viewer as the default user while that user has no password. It has 128 random bits.
+  package let linkToken: String = String(Logins.secret().prefix(32))
   let scans = ScanPace()
   let isSampling = Atomic(false)
   let feed: Feed
@@ -62,6 +64,9 @@ package final class ConsoleSite: Sendable {
     try? await group.shutdownGracefully()
   }
 
+  /// Writes a notice to the node's log.
+  package func log(_ text: String) { host.log(.notice, text) }
+
   var isSentinel: Bool { host.isSentinel }
   var ownAddress: String { feed.ownAddress }
 
@@ -74,6 +79,7 @@ package final class ConsoleSite: Sendable {
     } catch {
       response = error.response
     }
+    if let cookie: String = linkCookie(for: request) { response.headers.append((name: "Set-Cookie", value: cookie)) }
     response.headers += [
       (name: "X-Content-Type-Options", value: "nosniff"), (name: "Referrer-Policy", value: "no-referrer"),
       (name: "Cross-Origin-Resource-Policy", value: "same-origin"), (name: "X-Frame-Options", value: "DENY"),

@@ -9,7 +9,7 @@ import Testing
     configuration.users = [
       Node.User("ada", password: "secret", .keys("*"), .allow(.all)),
       Node.User("bob", password: "bob's", .keys("public:*"), .allow(command: "get"), .allow(command: "hello")),
-      Node.User("eve", password: nil, .keys("*"), .allow(.all)),
+      Node.User.withoutPassword("eve", .keys("*"), .allow(.all)),
     ]
     configuration.password = "default's"
     return configuration
@@ -19,26 +19,32 @@ import Testing
     String(try #require(answer.headers["set-cookie"]).prefix { $0 != ";" })
   }
 
-  @Test func `on this machine nobody logs in to a node without a password`() async throws {
+  @Test func `the printed link admits a viewer to a node without a password`() async throws {
     let site = try Site()
-    let session = try await site.get("api/session").json
-    #expect(session["user"] == "default" && session["needsLogin"] == false && session["canLogOut"] == false)
+    let link = site.site.link(to: "/")
+    let query = String(link.dropFirst("/?".count))
+    let page = await site.send(WebRequest(method: "GET", path: "", query: query, headers: ["host": "localhost:8080"]))
+    let session = try await site.get("api/session", ["cookie": try cookie(page)]).json
+    #expect(session["user"] == "default")
+    #expect(session["canLogOut"] == false)
+    #expect(await site.send(WebRequest(method: "GET", path: "metrics", query: query)).status == 200)
+    let guess = await site.send(WebRequest(method: "GET", path: "", query: "token=0"))
+    #expect(guess.headers["set-cookie"] == nil)
   }
 
-  @Test(
-    arguments: [
-      (["host": "tern.example:8080"], "127.0.0.1:5"), (["host": "127.0.0.1.example"], "127.0.0.1:5"),
-      (["x-forwarded-for": "203.0.113.5"], "127.0.0.1:5"),
-      (["forwarded": "for=203.0.113.5"], "127.0.0.1:5"), ([:], "203.0.113.5:5"), ([:], "[2001:db8::1]:5"), ([:], "?"),
-    ])
-  func `everybody else logs in`(headers: [String: String], peer: String) async throws {
+  /// A proxy that adds no header looks like a browser on this machine.
+  @Test(arguments: ["", "tern-console-8080-link=", "tern-console-8080-link=0"])
+  func `without the link, a request from this machine is refused`(cookie: String) async throws {
     let site = try Site()
-    let session = try await site.get("api/session", headers, peer: peer).json
+    let headers = ["cookie": cookie]
+    let session = try await site.get("api/session", headers).json
     #expect(session["needsLogin"] == true)
-    for path in ["api/live", "metrics"] { #expect(await site.get(path, headers, peer: peer).status == 401) }
-    #expect(await site.post("api/command", ["args": ["PING"]], headers, peer: peer).status == 401)
+    #expect(session["needsLink"] == true)
+    for path in ["api/live", "metrics"] { #expect(await site.get(path, headers).status == 401) }
+    #expect(await site.post("api/command", ["args": ["PING"]], headers).status == 401)
     // The default user needs no password, and so strangers cannot use that name.
-    #expect(await site.post("api/login", ["user": "default", "password": ""], headers, peer: peer).status == 401)
+    #expect(await site.post("api/login", ["user": "default", "password": ""], headers).status == 401)
+    #expect(await site.get("metrics", ["cookie": cookie, "authorization": "Basic Og=="]).status == 401)
   }
 
   @Test func `a login has the user's rights, until the password changes`() async throws {
@@ -67,11 +73,11 @@ import Testing
     #expect(await site.post("api/command", batch, adas).status == 401)
   }
 
-  @Test func `once any user has a password, a request that looks local must log in, too`() async throws {
+  @Test func `once the default user has a password, the link admits nobody`() async throws {
     let site: Site = try Site()
-    #expect(try await site.run("ACL", "SETUSER", "ada", "on", ">secret", "+@all").contains("OK"))
+    #expect(try await site.run("CONFIG", "SET", "requirepass", "secret").contains("OK"))
     #expect(await site.post("api/command", ["args": ["PING"]]).status == 401)
-    #expect(await site.post("api/login", ["user": "default", "password": ""]).status == 401)
+    #expect(site.site.link(to: "/") == "/")
   }
 
   @Test func `a login works behind a proxy that drops the port of the host`() async throws {

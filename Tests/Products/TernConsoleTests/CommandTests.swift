@@ -61,7 +61,9 @@ import Testing
     let site = try Site()
     let headers = ["host": "localhost", "content-type": "application/json", "x-tern-csrf": site.site.csrfToken]
     let answer = await site.send(
-      WebRequest(method: "POST", path: "api/command", headers: headers, body: Array(text.utf8)))
+      WebRequest(
+        method: "POST", path: "api/command", query: "token=\(site.site.linkToken)", headers: headers,
+        body: Array(text.utf8)))
     #expect(answer.status == 400)
     #expect(try answer.json["error"]?.string?.isEmpty == false)
   }

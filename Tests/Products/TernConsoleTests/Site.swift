@@ -9,7 +9,7 @@ import Testing
 
 @testable import TernWeb
 
-/// A node and its console, without a port for either. Requests come from this machine, unless a test says otherwise.
+/// A node and its console, without a port for either. Requests come from a browser that has opened the link.
 final class Site: Sendable {
   let node: Node
   let console: Console
@@ -39,17 +39,19 @@ final class Site: Sendable {
     Task { await site.end() }
   }
 
+  private var browserHeaders: [String: String] {
+    ["host": "localhost:8080", "cookie": "tern-console-8080-link=\(site.linkToken)"]
+  }
+
   func get(_ path: String, _ headers: [String: String] = [:], peer: String = "127.0.0.1:50000") async -> Answer {
-    await send(
-      WebRequest(method: "GET", path: path, headers: ["host": "localhost:8080"].merging(headers) { $1 }, peer: peer))
+    await send(WebRequest(method: "GET", path: path, headers: browserHeaders.merging(headers) { $1 }, peer: peer))
   }
 
   func post(_ path: String, _ body: JSON, _ headers: [String: String] = [:], peer: String = "127.0.0.1:50000") async
     -> Answer
   {
-    let all = ["host": "localhost:8080", "content-type": "application/json", "x-tern-csrf": site.csrfToken].merging(
-      headers
-    ) { $1 }
+    let form = ["content-type": "application/json", "x-tern-csrf": site.csrfToken]
+    let all = browserHeaders.merging(form) { $1 }.merging(headers) { $1 }
     return await send(WebRequest(method: "POST", path: path, headers: all, body: body.bytes, peer: peer))
   }
 

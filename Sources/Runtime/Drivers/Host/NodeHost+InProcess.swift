@@ -32,11 +32,9 @@ extension NodeHost {
     return other
   }
 
-  /// Whether the user exists, is on, and has this password.
-  ///
-  /// - Parameter needsPassword: refuses users who need no password
-  package func mayLogIn(_ name: [UInt8], passwordHash: [UInt8], needsPassword: Bool) -> Bool {
-    withCore { $0.engine.access.accepts(name, passwordHash: passwordHash, needsPassword: needsPassword) }
+  /// Whether the user exists, is on, and has this password. A user with `nopass` has none.
+  package func mayLogIn(_ name: [UInt8], passwordHash: [UInt8]) -> Bool {
+    withCore { $0.engine.access.accepts(name, passwordHash: passwordHash) }
   }
 
   /// Whether a new connection has to log in.
@@ -54,7 +52,6 @@ private struct LoginRules {
   init(_ user: User) { words = user.line.split(separator: UInt8(ascii: " ")).dropFirst(2).map { $0 } }
 
   var isOn: Bool { contains("on") }
-  var needsNoPassword: Bool { contains("nopass") }
   var hasPassword: Bool { words.contains { $0.first == UInt8(ascii: "#") } }
   func accepts(hash: [UInt8]) -> Bool {
     words.contains { $0.first == UInt8(ascii: "#") && $0.dropFirst().elementsEqual(hash) }
@@ -63,10 +60,10 @@ private struct LoginRules {
 }
 
 extension AccessControl {
-  fileprivate func accepts(_ name: [UInt8], passwordHash: [UInt8], needsPassword: Bool) -> Bool {
+  fileprivate func accepts(_ name: [UInt8], passwordHash: [UInt8]) -> Bool {
     guard let user = name.withUnsafeBytes({ self.user($0) }) else { return false }
     let rules = LoginRules(user)
-    return rules.isOn && (rules.accepts(hash: passwordHash) || rules.needsNoPassword && !needsPassword)
+    return rules.isOn && rules.accepts(hash: passwordHash)
   }
 }
 
@@ -83,7 +80,7 @@ extension NodeCore {
       session.gates.subtract([.restricted, .unauthenticated])
       return true
     case .user(let name, let passwordHash):
-      guard engine.access.accepts(name, passwordHash: passwordHash, needsPassword: false) else { return false }
+      guard engine.access.accepts(name, passwordHash: passwordHash) else { return false }
       engine.logIn(session, asFirstOf: [name])
       return true
     }

@@ -17,8 +17,10 @@ struct Viewer: Sendable {
 ///
 /// Requests of other sites are refused by three independent checks: the cookie is sent to the console's own pages only
 /// (SameSite), the browser's `Origin` and `Sec-Fetch-Site` must be right, and whatever may change something needs
-/// `X-Tern-CSRF`. Without a login there is no cookie. Then only this machine is served, and only under its own names: a
-/// page of another site that gives its name the address 127.0.0.1 (DNS rebinding) is refused.
+/// `X-Tern-CSRF`.
+///
+/// A viewer needs a user's password. If the default user has none, the `linkToken` takes its place. The peer's address
+/// proves nothing, because a proxy on this machine makes everybody look local.
 extension ConsoleSite {
   func viewer(of request: WebRequest) throws(WebError) -> Viewer {
     if case .open = settings.entry {
@@ -26,13 +28,13 @@ extension ConsoleSite {
     }
     let now: Int64 = host.clock.monotonicNanoseconds() / 1_000_000
     if let token = request.cookie(Self.cookieName(request)), let login = logins.find(token, now: now) {
-      guard host.mayLogIn(login.name, passwordHash: login.passwordHash, needsPassword: !isTrusted(request)) else {
+      guard host.mayLogIn(login.name, passwordHash: login.passwordHash) else {
         logins.end(token)
         throw .mustLogIn
       }
       return viewer(login, request)
     }
-    guard isFree(request) else { throw .mustLogIn }
+    guard hasLinkToken(request), !host.requiresLogin else { throw .mustLogIn }
     return Viewer(user: .newcomer, name: "default", csrfToken: csrfToken, address: request.peer)
   }
 
@@ -54,20 +56,24 @@ extension ConsoleSite {
     return viewer
   }
 
-  /// Whether the request needs no login.
-  private func isFree(_ request: WebRequest) -> Bool { isTrusted(request) && !host.requiresLogin }
+  private func hasLinkToken(_ request: WebRequest) -> Bool {
+    let shown: [String?] = [request.parameter("token"), request.cookie(Self.cookieName(request) + "-link")]
+    // Comparing hashes takes a time that says nothing about the token.
+    return shown.contains { $0.map { PasswordHash.of(Array($0.utf8)) } == PasswordHash.of(Array(linkToken.utf8)) }
+  }
 
-  /// A proxy that adds no header looks like a browser on this machine. So that counts only while nobody has set a
-  /// password.
-  private func isTrusted(_ request: WebRequest) -> Bool { isFromHere(request) && !host.hasUserWithPassword }
+  /// The cookie for a browser that opens the page by the printed link, or nil.
+  func linkCookie(for request: WebRequest) -> String? {
+    guard request.parameter("token") != nil, request.path.isEmpty, hasLinkToken(request) else { return nil }
+    return Self.cookie(request, linkToken, suffix: "-link")
+  }
 
-  private func isFromHere(_ request: WebRequest) -> Bool {
-    // A proxy on this machine passes on requests of others.
-    let isPassedOn = ["forwarded", "x-forwarded-for", "x-forwarded-host", "x-real-ip", "via"].contains {
-      request.headers[$0] != nil
-    }
-    return !isPassedOn && ServerAddress.isLoopback(Self.hostName(request.peer))
-      && ServerAddress.isLoopback(Self.hostName(request.headers["host"] ?? ""))
+  /// The page's address with the token, unless viewers log in with the default user's password or need no login.
+  ///
+  /// - Parameter page: the page's address, with a slash at its end
+  package func link(to page: String) -> String {
+    guard case .login = settings.entry, !host.requiresLogin else { return page }
+    return "\(page)?token=\(linkToken)"
   }
 
   private func refuseOtherSites(_ request: WebRequest) throws(WebError) {
@@ -122,7 +128,7 @@ extension ConsoleSite {
     if case .user? = viewer?.user { canLogOut = true }
     return [
       "user": JSON(viewer?.name), "needsLogin": .bool(viewer == nil), "canLogOut": .bool(canLogOut),
-      "canWrite": .bool(settings.mayWrite),
+      "needsLink": .bool(viewer == nil && !host.hasUserWithPassword), "canWrite": .bool(settings.mayWrite),
       "csrf": JSON(viewer?.csrfToken),
       "version": .string(TernVersion.current), "kind": .string(isSentinel ? "sentinel" : "server"),
       "address": .string(ownAddress),
@@ -148,7 +154,7 @@ extension ConsoleSite {
         headers: [("Retry-After", "60")])
     }
     let hash = PasswordHash.of(Array(password.utf8))
-    guard host.mayLogIn(user, passwordHash: hash, needsPassword: !isTrusted(request)) else {
+    guard host.mayLogIn(user, passwordHash: hash) else {
       logins.noteFailure(attempt, now: now)
       host.log(.warning, "Console: a login as '\(printable(user.prefix(64)))' from \(request.peer) was refused")
       throw WebError(status: 401, text: "The name or the password is wrong.")
@@ -169,8 +175,8 @@ extension ConsoleSite {
   }
 
   /// Without a path, it is for the console's own addresses only, wherever it is mounted.
-  private static func cookie(_ request: WebRequest, _ value: String) -> String {
-    "\(cookieName(request))=\(value); HttpOnly; SameSite=Strict" + (request.isEncrypted ? "; Secure" : "")
+  private static func cookie(_ request: WebRequest, _ value: String, suffix: String = "") -> String {
+    "\(cookieName(request))\(suffix)=\(value); HttpOnly; SameSite=Strict" + (request.isEncrypted ? "; Secure" : "")
   }
 
   /// The user of a program that sends its password with each request, as Prometheus does.
@@ -199,7 +205,7 @@ extension ConsoleSite {
       try? await Task.sleep(for: .seconds(1))
       guard logins.hasSucceeded(attempt, passwordHash: hash) else { throw .mustLogIn }
     }
-    guard host.mayLogIn(name, passwordHash: hash, needsPassword: !isTrusted(request)) else {
+    guard host.mayLogIn(name, passwordHash: hash) else {
       logins.noteFailure(attempt, now: now)
       throw WebError(status: 401, text: "The name or the password is wrong.")
     }

@@ -84,8 +84,9 @@ final class WebConnection: ChannelInboundHandler {
       headers[name] = headers[name].map { $0 + (name == "cookie" ? "; " : ", ") + value } ?? value
     }
     let path = head.uri.prefix { $0 != "?" && $0 != "#" }.drop { $0 == "/" }
+    let query: Substring = head.uri.prefix { $0 != "#" }.drop { $0 != "?" }.dropFirst()
     return WebRequest(
-      method: head.method.rawValue, path: String(path), headers: headers, body: body, peer: peer,
+      method: head.method.rawValue, path: String(path), query: String(query), headers: headers, body: body, peer: peer,
       isEncrypted: headers["x-forwarded-proto"] == "https")
   }
 

@@ -5,6 +5,8 @@ package struct WebRequest: Sendable {
   package var method: String
   /// Relative to the console's own address, without the query: `api/session`. Empty for the page itself.
   package var path: String
+  /// What follows the question mark, not decoded.
+  package var query: String
   /// By names in lower case. The values of a repeated header are joined.
   package var headers: [String: String]
   package var body: [UInt8]
@@ -14,11 +16,12 @@ package struct WebRequest: Sendable {
   package var isEncrypted: Bool
 
   package init(
-    method: String, path: String, headers: [String: String] = [:], body: [UInt8] = [], peer: String = "127.0.0.1",
-    isEncrypted: Bool = false
+    method: String, path: String, query: String = "", headers: [String: String] = [:], body: [UInt8] = [],
+    peer: String = "127.0.0.1", isEncrypted: Bool = false
   ) {
     self.method = method
     self.path = path
+    self.query = query
     self.headers = headers
     self.body = body
     self.peer = peer
@@ -26,6 +29,11 @@ package struct WebRequest: Sendable {
   }
 
   package static let bodyBytesMax = 8 << 20
+
+  /// The value of a parameter in the query, not decoded.
+  func parameter(_ name: String) -> String? {
+    query.split(separator: "&").first { $0.hasPrefix(name + "=") }.map { String($0.dropFirst(name.count + 1)) }
+  }
 
   /// The value of a cookie.
   func cookie(_ name: String) -> String? {

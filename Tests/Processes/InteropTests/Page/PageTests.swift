@@ -18,7 +18,6 @@ struct PageTests {
     init(hasSentinels: Bool) async throws {
       let first = try FreePorts.consecutive(9)
       let ports = Array(first..<first + 3)
-      pages = (6..<9).map { "http://127.0.0.1:\(first + $0)/" }
       let members = ports.map { "127.0.0.1:\($0)" }.joined(separator: " ")
       servers = try await withThrowingTaskGroup(of: ServerProcess.self) { group in
         for port in ports {
@@ -37,6 +36,7 @@ struct PageTests {
         }
         return try await group.reduce(into: []) { $0.append($1) }
       }.sorted { $0.port < $1.port }
+      pages = try servers.map { try $0.consoleLink() }
     }
 
     /// The index of the leader that all others follow.
@@ -69,7 +69,7 @@ struct PageTests {
       try await browser.run("\(input).value = \(Browser.quote(query)), \(input).dispatchEvent(new Event('input'))")
       try await browser.click(".query button")
     }
-    try await browser.open("http://127.0.0.1:\(page)/#/search")
+    try await browser.open(try server.consoleLink() + "#/search")
     try await browser.shows("26 documents", in: ".about span")
     try await search("*")
     try await browser.shows("1 to 20 of 26", in: ".pager span")
@@ -192,7 +192,7 @@ struct PageTests {
     let server = try await ServerProcess.start(
       .tern, configuration: ["tern-console \(port + 1)", "tern-console-writes yes"], port: port)
     let browser = try await Browser((390, 800))
-    try await browser.open("http://127.0.0.1:\(port + 1)/#/keys/0/scounter")
+    try await browser.open(try server.consoleLink() + "#/keys/0/scounter")
     try await browser.shows("does not exist", in: ".value")
     _ = try await server.ask("SET", "counter", "1")
     try await browser.run("location.hash = '#/keys/0/s'")
@@ -254,5 +254,11 @@ struct PageTests {
         field.form.requestSubmit();
       })()
       """)
+  }
+}
+
+extension ServerProcess {
+  fileprivate func consoleLink() throws -> String {
+    String(try #require(log.matches(of: /Web console: (\S+)/).last).1)
   }
 }

@@ -49,7 +49,7 @@ extension PageTests {
         "\(element).value = ((old) => \(expression))(\(element).value), \(element).dispatchEvent(new Event('input'))")
     }
 
-    try await browser.open("http://127.0.0.1:\(try #require(server.port))/#/records")
+    try await browser.open(site.link(to: "http://127.0.0.1:\(try #require(server.port))/") + "#/records")
     try await browser.shows("1 to 25 of 30", in: ".pager span")
     #expect(
       try await browser.run("[...document.querySelectorAll('thead th')].map((th) => th.textContent)")

@@ -122,6 +122,13 @@ function lost() {
 // MARK: logging in
 
 function login() {
+  if (session.needsLink) {
+    return h("div", { class: "card sign-in" },
+      h("h1", null, "Open the link from the log"),
+      h("p", { class: "dim" },
+        "This node has no password, so its console needs a token. At each start, the node logs a new link with that ",
+        "token, after the words \"Web console\"."));
+  }
   const submit = async (event) => {
     event.preventDefault();
     const { user, password } = Object.fromEntries(new FormData(event.target));
@@ -148,6 +155,11 @@ async function logOut() {
   live.state = null;
   name = null;
   await connect();
+}
+
+// The token of the printed link has become a cookie. In the address, it would be copied and shared by accident.
+if (new URLSearchParams(location.search).has("token")) {
+  window.history.replaceState(null, "", location.pathname + location.hash);
 }
 
 onLogin.do = () => {
