@@ -52,8 +52,6 @@ for program in "$@"; do
   mkdir -p "$root/usr/lib/ssl"
   ln -s /etc/ssl/certs/ca-certificates.crt "$root/usr/lib/ssl/cert.pem"
   copy "$(command -v setpriv)" /usr/bin/setpriv
-  # Other containers can only connect where the network allows it, and the host only to published ports.
-  echo 'While this file exists, the default of protected-mode is no.' >"$root/etc/tern-container"
   install -m 755 "$here/docker-entrypoint.sh" "$here/tern-health" "$root/usr/local/bin/"
 done
 

@@ -13,13 +13,19 @@ final class ProcessLog: LogSink {
   /// The progress bar below the log's lines on the terminal.
   private let progress: TerminalProgress?
   private let isInSystemLog: Bool
+  private let permissions: UInt32
 
   /// - Parameter path: empty for standard output
   convenience init(path: String, processID: Int32 = CurrentProcess.id) {
     self.init(path: path, processID: processID, progress: nil)
   }
 
-  init(path: String, processID: Int32 = CurrentProcess.id, progress: TerminalProgress?, isInSystemLog: Bool = false) {
+  /// - Parameter permissions: of the file, which is created again after it was rotated
+  init(
+    path: String, processID: Int32 = CurrentProcess.id, progress: TerminalProgress?, isInSystemLog: Bool = false,
+    permissions: UInt32 = SystemFile.ownerOnly
+  ) {
+    self.permissions = permissions
     self.path = path
     self.processID = processID
     self.progress = progress
@@ -50,7 +56,7 @@ final class ProcessLog: LogSink {
       guard let progress else { return Self.write(text, to: Descriptor.standardOutput) }
       return progress.aside { Self.write(text, to: Descriptor.standardOutput) }
     }
-    guard let descriptor: Int32 = try? SystemFile.open(path, .append) else { return }
+    guard let descriptor: Int32 = try? SystemFile.open(path, .append, permissions: permissions) else { return }
     Self.write(text, to: descriptor)
     Descriptor.close(descriptor)
   }

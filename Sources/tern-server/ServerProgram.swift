@@ -15,11 +15,11 @@ enum ServerProgram {
 
   /// - Parameter arguments: the program's name first
   static func run(_ arguments: [String]) -> Never {
+    for position in SecretArguments.positions(in: arguments) { CurrentProcess.hideArgument(at: position) }
     if let tool: String = arguments.dropFirst().first, tool == "--import" || tool == "--export" {
       CurrentProcess.exit(Transfers.run(isImport: tool == "--import", Array(arguments.dropFirst(2))))
     }
     var environment = ConfigurationFiles.environment(product: product, modules: modules)
-    environment.isContainerImage = (try? SystemFile.status(of: "/etc/tern-container")) != nil
     let readStandardInput = environment.readStandardInput
     environment.readStandardInput = { isSentinel throws(ConfigurationReason) in
       // Otherwise a server that waits for input from a terminal would seem to hang.
@@ -94,7 +94,7 @@ enum ServerProgram {
       tern-server redis.conf --loglevel verbose     options override the file
       tern-server --port 6381 --replicaof 127.0.0.1 6380
       echo 'maxmemory 128mb' | tern-server -        - reads directives from standard input
-      tern-server --console 8080                    with a web page at http://127.0.0.1:8080
+      tern-server --console 8080                    with a web page; the log has its link
 
     Start a sentinel, which replaces a primary that fails:
       tern-server sentinel.conf --sentinel

@@ -34,7 +34,9 @@ final class ServerRun: @unchecked Sendable {
       SystemLog.open(
         name: configuration.syslogIdent, local: configuration.syslogFacility.rawValue.last?.wholeNumberValue)
     }
-    log = ProcessLog(path: path, progress: progress, isInSystemLog: configuration.syslogEnabled)
+    log = ProcessLog(
+      path: path, progress: progress, isInSystemLog: configuration.syslogEnabled,
+      permissions: UInt32(configuration.filePermissions))
   }
 
   func run() -> Never {
@@ -144,12 +146,13 @@ final class ServerRun: @unchecked Sendable {
     guard let address = ServerAddress(console: configuration.ternConsole) else { return }
     var settings = ConsoleSite.Settings()
     settings.mayWrite = configuration.ternConsoleWrites
+    let site = ConsoleSite(host, settings)
     do throws(WebServer.StartError) {
-      console = try WebServer.start(ConsoleSite(host, settings), at: address)
+      console = try WebServer.start(site, at: address)
     } catch {
       fail("\(error)")
     }
-    say(.notice, role, "Web console: http://\(ServerAddress(host: address.host, port: address.port).bracketed)/")
+    say(.notice, role, "Web console: " + site.link(to: "http://\(address.bracketed)/"))
   }
 
   /// The file given on the command line, absolute.

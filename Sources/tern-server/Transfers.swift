@@ -141,7 +141,7 @@ final class Transfers {
     // A rename would replace a device, a pipe or a link.
     if let old, old.kind != .file { return try body(try SystemFile.open(path, .replace)) }
     let partial: String = "\(path).\(CurrentProcess.id).partial"
-    let file: Int32 = try SystemFile.open(partial, .create, permissions: old?.permissions ?? 0o644)
+    let file: Int32 = try SystemFile.open(partial, .create, permissions: old?.permissions ?? SystemFile.ownerOnly)
     defer { try? SystemFile.remove(partial) }
     let count: Int = try body(file)
     try Descriptor.sync(file)

@@ -22,7 +22,7 @@ unset "pids[version]" "outer[version]"
 
 run shell -v "$(volume shell)" docker-entrypoint.sh sh -c 'exec redis-server --save ""'
 eventually 20 inside_of shell tern-health
-ask shell 'config get protected-mode' | grep -qx no || broken "started by a shell, the server is in protected mode"
+ask shell 'config get protected-mode' | grep -qx yes || broken "the image's server is not in protected mode"
 end shell TERM
 
 for file in compose.yaml compose.quorum.yaml; do

@@ -17,8 +17,10 @@ package struct Configuration: Sendable {
   package var bind = BindAddresses()
   package var bindSourceAddress: String?
   package var unixsocket: String?
-  /// Permission bits; zero applies the umask of the process.
+  /// Permission bits. With zero, the owner may connect, and so may a `unixsocketgroup`.
   package var unixsocketperm = 0
+  /// The permission bits of new data files, backups and log files.
+  package var filePermissions: Int = 0o600
   /// The group that owns the socket file; nil is the group of the process.
   package var unixsocketgroup: String?
   package var tcpBacklog = 511

@@ -7,8 +7,6 @@ package struct ConfigurationEnvironment: Sendable {
   package var product = "Tern"
   /// An absolute path. Relative names start here until a `dir` directive.
   package var currentDirectory = "/"
-  /// In the container image, where `protected-mode` is off by default, as in Redis's.
-  package var isContainerImage: Bool = false
 
   /// Returns the absolute path for a `dir` directive, relative to `current`, if the process can enter that directory.
   /// Otherwise throws the operating system's message (`No such file or directory`).
@@ -31,9 +29,7 @@ package struct ConfigurationEnvironment: Sendable {
   }
 
   /// Throws the operating system's message if the log file cannot be opened for appending.
-  package var checkLogFile: @Sendable (_ path: String, _ directory: String) throws(ConfigurationReason) -> Void = {
-    _, _ in
-  }
+  package var checkLogFile: @Sendable (Configuration) throws(ConfigurationReason) -> Void = { _ in }
 
   /// Whether a command with this name exists, in any case. Used by `rename-command`.
   package var hasCommand: @Sendable (_ name: [UInt8]) -> Bool = { _ in true }

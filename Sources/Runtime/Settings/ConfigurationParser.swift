@@ -75,10 +75,20 @@ package struct ConfigurationParser {
         case .nested(let error): throw error
         case .reason(let reason):
           let errorLine = ConfigurationError.Line(number: number, text: line, includedFrom: file)
-          throw ConfigurationError(.fatal(line: errorLine, reason: reason), product: environment.product)
+          let explained: String = reason + Self.remarkOnComment(in: line)
+          throw ConfigurationError(.fatal(line: errorLine, reason: explained), product: environment.product)
         }
       }
     }
+  }
+
+  /// As in Redis, a `#` after a directive is an argument. The error about that argument would not name the cause.
+  private static func remarkOnComment(in line: [UInt8]) -> String {
+    let words: [ArraySlice<UInt8>] = line.split { $0 == UInt8(ascii: " ") || $0 == UInt8(ascii: "\t") }
+    // In a user's rules, `#` begins the hash of a password.
+    let isUser: Bool = words.first.map(Directive.lowercased) == "user"
+    let hasComment: Bool = words.contains { $0.first == UInt8(ascii: "#") && (!isUser || $0.count == 1) }
+    return hasComment ? " (a comment must have a line of its own)" : ""
   }
 
   /// An error in this line, or in a file that it includes.
@@ -182,6 +192,9 @@ package struct ConfigurationParser {
   private mutating func rename(_ old: [UInt8], to new: [UInt8]) throws(LineError) {
     let (from, to) = (Directive.lowercased(old), Directive.lowercased(new))
     guard exists(from, old) else { throw .reason("No such command in rename-command") }
+    guard !PasswordMistake.isInTypographicQuotes(String(decoding: new, as: UTF8.self)) else {
+      throw .reason("the new name stands in typographic quotes. Use straight quotes")
+    }
     removedCommands.insert(from)
     addedCommands.remove(from)
     if !new.isEmpty {
@@ -198,6 +211,9 @@ package struct ConfigurationParser {
   /// A line of the main file replaces a user of a file that it has included before: that is how CONFIG REWRITE saves a
   /// change.
   private mutating func addUser(_ arguments: [[UInt8]], in file: String) throws(LineError) {
+    guard !arguments.contains([UInt8(ascii: ">")]) else {
+      throw .reason("the password after '>' is empty. A user without a password needs the rule 'nopass'")
+    }
     let earlier: String? = userFiles.updateValue(file, forKey: arguments.first ?? [])
     guard earlier == nil || file.isEmpty && earlier != file else {
       let shown = String(decoding: arguments.first ?? [], as: UTF8.self)
@@ -211,7 +227,7 @@ package struct ConfigurationParser {
   private mutating func finish() throws(ConfigurationError) {
     if !configuration.logfile.isEmpty {
       do throws(ConfigurationReason) {
-        try environment.checkLogFile(configuration.logfile, configuration.dir.path)
+        try environment.checkLogFile(configuration)
       } catch {
         throw ConfigurationError(
           .fatal(line: nil, reason: "Can't open the log file: \(error)"), product: environment.product)

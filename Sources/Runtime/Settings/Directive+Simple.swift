@@ -134,6 +134,9 @@ extension Directive {
       assign: { (configuration, arguments, _) throws(ConfigurationReason) in
         let argument = try only(arguments)
         let value = stopsAtNUL ? Array(cString(argument)) : argument
+        if traits.contains(.password), let mistake = PasswordMistake(value) {
+          throw ConfigurationReason(mistake.description)
+        }
         configuration[keyPath: path] = value.isEmpty ? nil : value
       },
       value: { $0[keyPath: path] ?? [] },

@@ -21,6 +21,8 @@ package struct Directive: Sendable {
     package static let newer = Traits(rawValue: 64)
     /// The file may have changed, so CONFIG SET has an effect even if the name stays the same.
     package static let namesFile = Traits(rawValue: 128)
+    /// The value is a password. CONFIG GET shows it only to users who may set it. Includes `sensitive`.
+    package static let password = Traits(rawValue: 256).union(.sensitive)
   }
 
   package enum Kind: Equatable, Sendable {
@@ -80,6 +82,10 @@ extension Directive {
 
   /// Directives whose values SLOWLOG and MONITOR hide.
   package static let sensitiveNames = Set(indexes.filter { table[$0.value].traits.contains(.sensitive) }.keys)
+
+  /// The names and aliases of the directives whose values are passwords.
+  package static let passwordNames: Set<String> = Set(
+    indexes.filter { table[$0.value].traits.contains(.password) }.keys)
 
   /// Directives of older versions, which redis-server ignores if they have exactly one argument.
   static let retired: Set<String> = ["list-max-ziplist-entries", "list-max-ziplist-value", "lua-replicate-commands"]

@@ -53,7 +53,7 @@ extension Directive {
   ]
 
   private static let security: [Directive] = [
-    .bytes("requirepass", \.requirepass, .sensitive),
+    .bytes("requirepass", \.requirepass, .password),
     .string("aclfile", \.aclfile, .immutable),
     .choice("acl-pubsub-default", \.aclPubsubDefault),
     .integer("acllog-max-len", \.acllogMaxLen, natural64),
@@ -96,7 +96,7 @@ extension Directive {
 
   private static let replication: [Directive] = [
     .special("replicaof", \.replicaof, aliases: ["slaveof"], [.immutable, .multipleArguments]),
-    .bytes("masterauth", \.masterauth, .sensitive),
+    .bytes("masterauth", \.masterauth, .password),
     .bytes("masteruser", \.masteruser, stopsAtNUL: true, .sensitive),
     .bool("replica-serve-stale-data", \.replicaServeStaleData, aliases: ["slave-serve-stale-data"]),
     .bool("replica-read-only", \.replicaReadOnly, aliases: ["slave-read-only"]),
@@ -196,7 +196,7 @@ extension Directive {
     .string("tern-cluster", \.ternCluster, .immutable),
     .string("mirror-to", \.mirrorTo) { MemberAddress.complaint(about: $0) },
     .string("mirror-user", \.mirrorUser),
-    .bytes("mirror-auth", \.mirrorAuth, .sensitive),
+    .bytes("mirror-auth", \.mirrorAuth, .password),
     .integer("tern-sentinel-port", \.ternSentinelPort, portRange, .immutable),
     .integer("tern-sentinel-quorum", \.ternSentinelQuorum, natural32, .immutable),
     .integer("tern-sentinel-down-after", \.ternSentinelDownAfter, positive32, .immutable),
@@ -206,6 +206,7 @@ extension Directive {
     }
     .notAdded,
     .bool("tern-console-writes", \.ternConsoleWrites, .immutable).notAdded,
+    .integer("tern-file-permissions", \.filePermissions, 0o600...0o666, in: .octal, .immutable),
     .bool("tern-aof-checksums", \.ternAofChecksums, .immutable),
     .integer("tern-aside-size", \.ternAsideSize, natural64, in: .memory),
     .integer("tern-check-interval", \.ternCheckInterval, natural32),

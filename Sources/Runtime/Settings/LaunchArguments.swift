@@ -114,8 +114,7 @@ package struct LaunchArguments: Sendable {
   /// line numbers.
   private init(_ options: [String], mode: Mode, _ environment: ConfigurationEnvironment) throws(ConfigurationError) {
     let isSentinel: Bool = mode == .sentinel
-    var defaults: Configuration = isSentinel ? .sentinelDefaults : Configuration()
-    if environment.isContainerImage { defaults.protectedMode = false }
+    let defaults: Configuration = isSentinel ? .sentinelDefaults : Configuration()
     var parser = ConfigurationParser(defaults, environment: environment, isSentinel: isSentinel)
     var input: [UInt8]?
     let file = options.first.flatMap { $0.hasPrefix("-") ? nil : $0 }

@@ -185,8 +185,12 @@ package struct ReplicationSource: SpecialSetting, Equatable {
     guard let host = String(validating: host, as: UTF8.self) else {
       throw ConfigurationReason("argument must be valid UTF-8")
     }
+    guard Self.isHost(host) else { throw ConfigurationReason("Invalid master host") }
     address = ServerAddress(host: host, port: Int(port))
   }
+
+  /// A control character would add lines to the log and to a rewritten configuration.
+  package static func isHost(_ text: String) -> Bool { text.utf8.allSatisfy { $0 >= 0x20 } }
 
   var text: String { address.map { "\($0.host) \($0.port)" } ?? "" }
 

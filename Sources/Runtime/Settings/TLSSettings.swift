@@ -43,15 +43,26 @@ package struct TLSSettings: Equatable, Sendable {
     [certFile, keyFile, clientCertFile, clientKeyFile, caCertFile, caCertDir, dhParamsFile].compactMap(\.self)
   }
 
-  /// Whether a server's certificate must be for the host that was dialled. The primary and sentinels count as members.
-  package func checksName(ofMember isMember: Bool) -> Bool {
+  /// The primary and sentinels count as members.
+  package func nameRule(forMember isMember: Bool) -> TLSNameRule {
     switch nameCheck {
-    case .yes: true
-    case .no: false
-    // A private authority's signature proves membership, as in Redis. A public authority's does not.
-    case .auto: !isMember || trustsSystem
+    case .yes: .strict
+    case .no: .any
+    // A public authority's signature says nothing about membership.
+    case .auto: !isMember || trustsSystem ? .strict : .listed
     }
   }
+}
+
+/// Which servers' certificates must be for the host that was dialled.
+package enum TLSNameRule: Sendable {
+  /// None: the authority's signature is enough, as in Redis.
+  case any
+  /// Those that list host names or addresses, unless this node's own certificate lists the same. One certificate for a
+  /// whole group then works at any address.
+  case listed
+  /// All.
+  case strict
 }
 
 /// `tern-tls-check-names`

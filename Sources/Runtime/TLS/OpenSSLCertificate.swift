@@ -1,7 +1,7 @@
 internal import CTernOpenSSL
 internal import TernNode
 
-/// An `X509` that belongs to a connection.
+/// An `X509` that belongs to a connection or a context.
 struct OpenSSLCertificate {
   let pointer: OpaquePointer
 
@@ -27,7 +27,14 @@ struct OpenSSLCertificate {
     return openSSL.X509_NAME_ENTRY_get_data(entry).flatMap(Self.text)
   }
 
-  private var uris: [[UInt8]] {
+  /// The host names and the binary addresses that the certificate lists.
+  var listedHosts: Set<[UInt8]> {
+    Set(alternativeNames(ofKinds: [TERN_GEN_DNS, TERN_GEN_IPADD], read: Self.bytes))
+  }
+
+  private var uris: [[UInt8]] { alternativeNames(ofKinds: [TERN_GEN_URI], read: Self.text) }
+
+  private func alternativeNames(ofKinds kinds: [Int32], read: (OpaquePointer) -> [UInt8]?) -> [[UInt8]] {
     guard
       let names: OpaquePointer = OpaquePointer(openSSL.X509_get_ext_d2i(pointer, TERN_NID_subject_alt_name, nil, nil))
     else {
@@ -39,8 +46,13 @@ struct OpenSSLCertificate {
       guard let name: OpaquePointer = OpaquePointer(openSSL.OPENSSL_sk_value(names, index)) else { return nil }
       var kind: Int32 = 0
       let value: OpaquePointer? = OpaquePointer(openSSL.GENERAL_NAME_get0_value(name, &kind))
-      return kind == TERN_GEN_URI ? value.flatMap(Self.text) : nil
+      return kinds.contains(kind) ? value.flatMap(read) : nil
     }
+  }
+
+  private static func bytes(_ string: OpaquePointer) -> [UInt8]? {
+    let count: Int = Int(max(0, openSSL.ASN1_STRING_length(string)))
+    return openSSL.ASN1_STRING_get0_data(string).map { Array(UnsafeBufferPointer(start: $0, count: count)) }
   }
 
   private static func text(_ string: OpaquePointer) -> [UInt8]? {

@@ -1,3 +1,4 @@
+internal import CTernOpenSSL
 package import TernDrivers
 package import TernNode
 
@@ -17,6 +18,8 @@ package struct OpenSSLLibrary: TLSLibrary {
 private final class OpenSSLIdentity: TLSIdentity {
   private let server: OpenSSLContext?
   private let client: OpenSSLContext
+  /// The `listedHosts` of the certificate that this node shows its clients, or else its servers.
+  private let ownHosts: Set<[UInt8]>
 
   init(_ settings: TLSSettings, serves: Bool, in directory: String) throws(TLSError) {
     // The texts are redis-server's.
@@ -42,8 +45,11 @@ private final class OpenSSLIdentity: TLSIdentity {
       shown = OpenSSLContext.CertificateAndKey(certificate: certificate, key: key, password: settings.clientKeyFilePass)
     }
     client = try OpenSSLContext(.client, settings, shown, in: directory)
+    let context: OpenSSLContext = if let server { server } else { client }
+    let certificate: OpaquePointer? = openSSL.SSL_CTX_get0_certificate(context.pointer)
+    ownHosts = certificate.map(OpenSSLCertificate.init)?.listedHosts ?? []
   }
 
   func accept() -> (any SecureStream)? { server.flatMap { OpenSSLStream($0, to: nil) } }
-  func connect(to server: TLSServer) -> (any SecureStream)? { OpenSSLStream(client, to: server) }
+  func connect(to server: TLSServer) -> (any SecureStream)? { OpenSSLStream(client, to: server, ownHosts: ownHosts) }
 }

@@ -12,13 +12,16 @@ final class OpenSSLStream: SecureStream {
   /// How the connection ended, to be reported after the bytes before it.
   private var end: OpenedInput?
   private var isOpen = false
-  /// The peer's certificate must be for one of these; empty: its name is not checked.
-  private let acceptedNames: [String]
+  /// nil if this side is the server.
+  private let server: TLSServer?
+  private let ownHosts: Set<[UInt8]>
 
   /// Returns nil if memory is exhausted.
   ///
-  /// - Parameter server: nil if this side is the server
-  init?(_ context: OpenSSLContext, to server: TLSServer?) {
+  /// - Parameters:
+  ///   - server: nil if this side is the server
+  ///   - ownHosts: the `listedHosts` of this node's certificate
+  init?(_ context: OpenSSLContext, to server: TLSServer?, ownHosts: Set<[UInt8]> = []) {
     defer { openSSL.ERR_clear_error() }
     guard let ssl = openSSL.SSL_new(context.pointer) else { return nil }
     let transfer = UnsafeMutablePointer<OpenSSLTransfer>.allocate(capacity: 1)
@@ -37,7 +40,8 @@ final class OpenSSLStream: SecureStream {
           ssl, TERN_SSL_CTRL_SET_TLSEXT_HOSTNAME, TERN_TLSEXT_NAMETYPE_host_name, UnsafeMutableRawPointer(mutating: $0))
       }
     }
-    acceptedNames = server?.acceptedNames ?? []
+    self.server = server
+    self.ownHosts = ownHosts
     if server == nil { openSSL.SSL_set_accept_state(ssl) } else { openSSL.SSL_set_connect_state(ssl) }
     self.ssl = ssl
     self.transfer = transfer
@@ -70,9 +74,10 @@ final class OpenSSLStream: SecureStream {
   private func certificateProblem() -> String? {
     // OpenSSL verifies nothing when it resumes a session.
     if openSSL.SSL_session_reused(ssl) == 1, peer?.hasExpired == true { return "certificate has expired" }
-    guard !acceptedNames.isEmpty else { return nil }
-    if let peer, acceptedNames.contains(where: peer.isFor) { return nil }
-    return "the certificate is not for \(acceptedNames.joined(separator: " or ")) (see 'tern-tls-check-names')"
+    guard let server, server.rule != .any else { return nil }
+    if let peer, server.acceptedNames.contains(where: peer.isFor) { return nil }
+    if server.rule == .listed, let hosts = peer?.listedHosts, hosts.isEmpty || hosts == ownHosts { return nil }
+    return "the certificate is not for \(server.acceptedNames.joined(separator: " or ")) (see 'tern-tls-check-names')"
   }
 
   private func reason() -> String {

@@ -124,7 +124,7 @@ int tern_real_path(const char *path, tern_visitor visit, void *context) {
   return 0;
 }
 
-int tern_make_directory(const char *path) { return RESULT(mkdir(path, 0755)); }
+int tern_make_directory(const char *path, uint32_t permissions) { return RESULT(mkdir(path, permissions)); }
 int tern_rename(const char *path, const char *target) { return REPEATED(rename(path, target)); }
 int tern_hard_link(const char *path, const char *target) { return RESULT(link(path, target)); }
 

@@ -95,6 +95,12 @@ int tern_arguments(tern_visitor visit, void *context) {
   return 0;
 }
 
+void tern_hide_argument(int position) {
+  for (char **next = arguments; next && *next; next++) {
+    if (next - arguments == position) memset(*next, '*', strlen(*next));
+  }
+}
+
 int tern_host_name(tern_visitor visit, void *context) {
   char name[256] = {0};
   if (gethostname(name, sizeof name - 1) != 0) return -errno;

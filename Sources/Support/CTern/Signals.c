@@ -69,7 +69,7 @@ static pthread_t watched_thread;
 static volatile sig_atomic_t is_watching, is_overdue;
 
 static int open_log(void) {
-  int descriptor = log_path ? tern_open(log_path, TERN_APPEND, 0644) : STDOUT_FILENO;
+  int descriptor = log_path ? tern_open(log_path, TERN_APPEND, 0600) : STDOUT_FILENO;
   return descriptor < 0 ? STDERR_FILENO : descriptor;
 }
 

@@ -6,6 +6,7 @@
 #include <netinet/tcp.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/un.h>
 #include <unistd.h>
 
@@ -116,7 +117,10 @@ int tern_listen(int descriptor, const struct tern_address *address, int backlog)
   if (NATIVE(address)->sa_family != AF_UNIX) set_option(descriptor, SOL_SOCKET, SO_REUSEADDR, 1);
   if (NATIVE(address)->sa_family == AF_INET6) set_option(descriptor, IPPROTO_IPV6, IPV6_V6ONLY, 1);
   int result = tern_bind(descriptor, address);
-  return result < 0 ? result : RESULT(listen(descriptor, backlog));
+  if (result < 0) return result;
+  // Nobody can connect before listen(), so the socket's file is private from the first connection on.
+  if (NATIVE(address)->sa_family == AF_UNIX) chmod(((const struct sockaddr_un *)NATIVE(address))->sun_path, 0600);
+  return RESULT(listen(descriptor, backlog));
 }
 
 int tern_accept(int descriptor, struct tern_address *address) {

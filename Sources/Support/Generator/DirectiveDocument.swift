@@ -92,6 +92,7 @@ enum DirectiveDocument {
     "tern-script-time-limit": (
       "Milliseconds until a script is stopped and undone; 0: no limit, or 10 s with several members", "Scripts"
     ),
+    "tern-file-permissions": ("The mode of new data files, backups and log files", "Access"),
     "tern-script-undo-on-error": ("Undoes the writes of every script that fails", "Scripts"),
     "tern-sentinel-down-after": ("Milliseconds of silence until a node counts as down", "Replication"),
     "tern-sentinel-failover-timeout": ("Milliseconds that the steps of a sentinel's failover may take", "Replication"),

@@ -12,6 +12,9 @@ package enum CurrentProcess {
     return words
   }
 
+  /// Replaces one of the `arguments` by asterisks, also in the system's list of processes.
+  package static func hideArgument(at position: Int) { tern_hide_argument(Int32(clamping: position)) }
+
   /// The file that this process runs.
   package static var executablePath: String? { try? texts(tern_executable_path).first }
 

@@ -54,9 +54,15 @@ package enum SystemFile {
     }
   }
 
+  /// The permissions of every file that Tern creates, unless the user states others.
+  package static let ownerOnly: UInt32 = 0o600
+
   /// Returns a descriptor, which other programs do not inherit.
-  package static func open(_ path: String, _ opening: Opening, permissions: UInt32 = 0o644) throws(SystemError) -> Int32
-  {
+  ///
+  /// - Parameter permissions: of a new file. The process's umask can only narrow them.
+  package static func open(
+    _ path: String, _ opening: Opening, permissions: UInt32 = ownerOnly
+  ) throws(SystemError) -> Int32 {
     try checked(tern_open(path, Int32(opening.number), permissions))
   }
 
@@ -85,7 +91,11 @@ package enum SystemFile {
     try texts { tern_real_path(path, $0, $1) }.joined()
   }
 
-  package static func createDirectory(_ path: String) throws(SystemError) { try checked(tern_make_directory(path)) }
+  /// - Parameter filePermissions: those of the files in it. Whoever may read these may also enter the directory.
+  package static func createDirectory(_ path: String, filePermissions: UInt32 = ownerOnly) throws(SystemError) {
+    try checked(tern_make_directory(path, filePermissions | (filePermissions & 0o444) >> 2))
+  }
+
   package static func syncDirectory(_ path: String) throws(SystemError) { try checked(tern_sync_directory(path)) }
   package static func rename(_ path: String, to target: String) throws(SystemError) {
     try checked(tern_rename(path, target))

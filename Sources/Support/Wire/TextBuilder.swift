@@ -56,7 +56,12 @@ package struct TextBuilder {
 
   @inline(never)
   package mutating func appendField(_ name: String, _ value: String) {
-    appendField(name, atMost: value.utf8.count) { Self.write(value, to: $0) }
+    appendField(name, atMost: value.utf8.count) { room in
+      let written = UnsafeMutableRawBufferPointer(start: room, count: Self.write(value, to: room))
+      // A line break in a host's or a file's name would begin another field.
+      for index in written.indices where written[index] == 10 || written[index] == 13 { written[index] = 32 }
+      return written.count
+    }
   }
 
   @inline(never)

@@ -48,6 +48,14 @@ enum NodeMetrics {
 
   static let sections = ["server", "clients", "memory", "persistence", "stats", "replication", "cpu", "tern"]
 
+  private static let differsPrefix: String = "tern.check.differs."
+
+  /// A member's name becomes a dimension, since a backend would otherwise keep one metric for each member ever seen.
+  static func gauge(forFigure name: String) -> (label: String, dimensions: [(String, String)]) {
+    guard name.hasPrefix(differsPrefix) else { return (name, []) }
+    return (String(differsPrefix.dropLast()), [("member", String(name.dropFirst(differsPrefix.count)))])
+  }
+
   static func figures(of core: NodeCore) -> [String: Double] {
     var figures: [String: Double] = [:]
     for record in core.engine.table.customRecords where record.calls > 0 {
@@ -61,7 +69,7 @@ enum NodeMetrics {
       figures["tern.writers.waited.\(reason.rawValue).seconds"] = info.number(reason.infoField)
     }
     for difference in core.quorum?.comparison.findings.unresolved?.differences ?? [] {
-      figures["tern.check.differs.\(difference.member)"] = 1
+      figures[differsPrefix + difference.member] = 1
     }
     if core.quorum != nil {
       for name in LeaseReport.names { figures["tern.read_lease.\(name)"] = info[LeaseReport.infoField] == name ? 1 : 0 }
@@ -106,7 +114,8 @@ extension Node {
               gauges[name] = nil
             }
             for (name, value) in figures {
-              gauges[name] = Gauge(label: name, dimensions: dimensions)
+              let gauge: (label: String, dimensions: [(String, String)]) = NodeMetrics.gauge(forFigure: name)
+              gauges[name] = Gauge(label: gauge.label, dimensions: dimensions + gauge.dimensions)
               gauges[name]?.record(value)
             }
             try? await Task.sleep(for: min(interval, .longest))

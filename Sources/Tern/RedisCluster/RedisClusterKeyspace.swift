@@ -254,7 +254,7 @@ enum ClientCertificates {
     let settings = try configuration.validated()
     do throws(TLSError) {
       let identity: any TLSIdentity = try OpenSSLLibrary().identity(settings.tls, serves: false, in: settings.dir.path)
-      return TLSClient(identity, checksNames: settings.tls.checksName(ofMember: false))
+      return TLSClient(identity, nameRule: settings.tls.nameRule(forMember: false))
     } catch {
       throw TernError(.configuration, error.description)
     }

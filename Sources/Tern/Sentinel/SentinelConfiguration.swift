@@ -8,12 +8,16 @@ extension Sentinel {
   public struct Configuration: Sendable {
     private enum Source: Sendable {
       case file(String)
-      case directives([[String]], directory: String)
+      case directives(Concealed<[[String]]>, directory: String)
     }
 
     private let source: Source
     /// Directives in the syntax of sentinel.conf, one on each line. They are read after the file or the arguments.
-    public var text: String = ""
+    public var text: String {
+      get { concealedText.value }
+      set { concealedText.value = newValue }
+    }
+    private var concealedText: Concealed<String> = Concealed("")
 
     /// Creates the settings of a sentinel.conf, with Redis's defaults for all that it omits: port 26379, on all
     /// addresses.
@@ -52,7 +56,7 @@ extension Sentinel {
         ["sentinel", "down-after-milliseconds", group, "\(Int32(exactly: milliseconds) ?? 0)"],
       ]
       if let password { directives += [["requirepass", password], ["sentinel", "auth-pass", group, password]] }
-      source = .directives(directives, directory: directory)
+      source = .directives(Concealed(directives), directory: directory)
     }
   }
 }
@@ -74,7 +78,8 @@ extension Sentinel.Configuration {
       file = FilePaths.join(environment.currentDirectory, path)
     case .directives(let given, let directory):
       try DirectoryCreation.create(directory, advice: DirectoryAdvice(setting: "`directory`"))
-      directives = given
+      directives = given.value
+      try Node.Configuration.check(password: directives.first { $0.first == "requirepass" }?.last, of: "the sentinel")
     }
     let lines: [String] = directives.map { words in
       words.map { QuotedArguments.quote(Array($0.utf8)) }.joined(separator: " ")

@@ -174,7 +174,9 @@ struct FailoverStateTests {
     core.groups[0].configEpoch = 9
     let before = core.groups[0].failover?.phase
     core.begin(now)
-    core.takeHello(Array("10.0.0.1,26379,\(core.groups[0].sentinels[0].runID ?? ""),5,mymaster,10.0.1.2,6379,8".utf8))
+    core.takeHello(
+      Array("10.0.0.1,26379,\(core.groups[0].sentinels[0].runID ?? ""),5,mymaster,10.0.1.2,6379,8".utf8),
+      isFromChannel: false)
     #expect(core.groups[0].failover?.phase == before)
     #expect(core.groups[0].primary.address.ip == "10.0.1.0")
   }
@@ -184,7 +186,9 @@ struct FailoverStateTests {
     var (core, now) = core(in: state)
     let before = core.groups[0].failover?.phase
     core.begin(now)
-    core.takeHello(Array("10.0.0.1,26379,\(core.groups[0].sentinels[0].runID ?? ""),5,mymaster,10.0.1.0,6379,5".utf8))
+    core.takeHello(
+      Array("10.0.0.1,26379,\(core.groups[0].sentinels[0].runID ?? ""),5,mymaster,10.0.1.0,6379,5".utf8),
+      isFromChannel: false)
     #expect(core.groups[0].failover?.phase == (state == .waitStart ? nil : before))
     #expect(core.groups[0].configEpoch == 5)
   }
@@ -245,8 +249,10 @@ struct FailoverStateTests {
     var (core, now) = core(in: .none)
     let id = core.groups[0].sentinels[0].runID ?? ""
     core.begin(now)
-    core.takeHello(Array("10.0.0.1,26379,\(id),18446744073709551615,mymaster,10.0.1.0,6379,0".utf8))
-    core.takeHello(Array("10.0.0.1,26379,\(id),\(SentinelEpoch.max),mymaster,10.0.1.0,6379,0".utf8))
+    core.takeHello(
+      Array("10.0.0.1,26379,\(id),18446744073709551615,mymaster,10.0.1.0,6379,0".utf8), isFromChannel: false)
+    core.takeHello(
+      Array("10.0.0.1,26379,\(id),\(SentinelEpoch.max),mymaster,10.0.1.0,6379,0".utf8), isFromChannel: false)
     #expect(core.context.currentEpoch == SentinelEpoch.max)
     core.finish()
     core.tick(now: now + 200)

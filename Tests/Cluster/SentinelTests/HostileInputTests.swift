@@ -48,7 +48,7 @@ struct HostileInputTests {
       }
       let words = (0..<random.below(7)).map { _ in text(&random) }
       core.command(words, from: SentinelClientID(rawValue: 1), now: now)
-      core.takeHello(text(&random))
+      core.takeHello(text(&random), isFromChannel: true)
       core.tick(now: now)
       while true {
         let batch = core.takeActions()

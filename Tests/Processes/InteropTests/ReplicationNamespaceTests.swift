@@ -37,8 +37,9 @@ final class NetworkPair: Sendable {
   }
 
   init() throws {
-    left = "tern-a-\(getpid())"
-    right = "tern-b-\(getpid())"
+    let suffix = "\(getpid())-\(UInt32.random(in: .min ... .max))"
+    left = "tern-a-\(suffix)"
+    right = "tern-b-\(suffix)"
     let (a, b) = NetworkPair.addresses
     for line in [
       "ip netns add \(left)", "ip netns add \(right)",

@@ -7,8 +7,7 @@ import Testing
 @Suite(.long, .serialized, .timeLimit(.minutes(10))) struct SecureClusterTests {
   @Test func `members of an embedded cluster elect, forward and replicate with TLS alone`() async throws {
     let certificates = try TestCertificates()
-    // Members connect to the addresses that discovery finds for a name, and also to the names that others announce.
-    try certificates.make("server", hosts: "DNS:localhost,IP:127.0.0.1")
+    try certificates.make("server", hosts: "DNS:localhost")
     let trio = try await NodeTrio(isFirstKillable: false, certificates)
     let first = try await trio.leader()
     let follower = try #require(trio[(first + 1) % 3])

@@ -23,7 +23,7 @@ struct UserTests {
 
   @Test func `a right that Redis does not know keeps the node from starting`() {
     var configuration = Node.Configuration()
-    configuration.users = [Node.User("shop", password: nil, .allow(command: "nosuch"))]
+    configuration.users = [Node.User.withoutPassword("shop", .allow(command: "nosuch"))]
     #expect {
       try Node(configuration: configuration)
     } throws: { error in

@@ -57,8 +57,9 @@ extension ConfigurationEnvironment {
       }
       return sources
     }
-    environment.checkLogFile = { path, directory throws(ConfigurationReason) in
-      guard let file = fopen(path.hasPrefix("/") ? path : directory + "/" + path, "a") else {
+    environment.checkLogFile = { configuration throws(ConfigurationReason) in
+      let path = configuration.logfile
+      guard let file = fopen(path.hasPrefix("/") ? path : configuration.dir.path + "/" + path, "a") else {
         throw ConfigurationReason(String(cString: strerror(errno)))
       }
       fclose(file)

@@ -40,13 +40,24 @@ import Testing
     #expect(try step(to: "other.example.com", cluster: ["cache.example.com"]) != .finished)
   }
 
-  @Test func `the names of members are checked on request, and if public authorities are trusted`() {
-    var settings: TLSSettings = TLSSettings()
-    #expect(!settings.checksName(ofMember: true))
-    settings.trustsSystem = true
-    #expect(settings.checksName(ofMember: true))
-    (settings.trustsSystem, settings.nameCheck) = (false, .yes)
-    #expect(settings.checksName(ofMember: true))
+  @Test func `a member's certificate must be for its address, unless it lists the same names as ours, or none`() throws
+  {
+    try certificates.make("printer", hosts: "DNS:printer.example.com,IP:127.0.0.2")
+    try certificates.make("nameless", hosts: "URI:spiffe://example.com/node")
+    func accepts(_ name: String, at host: String, _ change: (inout TLSSettings) -> Void = { _ in }) throws -> Bool {
+      var client = settings
+      change(&client)
+      let server = StreamPair.settings(certificates, name)
+      return try StreamPair(client: client, server: server, host: host, isMember: true).shakeHands().client == .finished
+    }
+    #expect(try !accepts("printer", at: "10.0.0.1"))
+    #expect(try accepts("printer", at: "127.0.0.2"))
+    #expect(try accepts("printer", at: "10.0.0.1") { $0.nameCheck = .no })
+    for name in ["server", "nameless"] {
+      #expect(try accepts(name, at: "10.0.0.1"))
+      #expect(try !accepts(name, at: "10.0.0.1") { $0.nameCheck = .yes })
+      #expect(try !accepts(name, at: "10.0.0.1") { $0.trustsSystem = true })
+    }
   }
 
   @Test func `a host name is sent as SNI, and an address is not`() throws {

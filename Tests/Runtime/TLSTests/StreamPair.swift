@@ -27,13 +27,14 @@ final class StreamPair {
   }
 
   /// - Parameters:
-  ///   - host: by which the client reaches the server, which is not a member
+  ///   - host: by which the client reaches the server
   ///   - aliases: see `TLSClient`
-  convenience init(client: TLSSettings, server: TLSSettings, host: String = "localhost", aliases: [String] = []) throws
-  {
+  convenience init(
+    client: TLSSettings, server: TLSSettings, host: String = "localhost", aliases: [String] = [], isMember: Bool = false
+  ) throws {
     let library = OpenSSLLibrary()
     var dialler: TLSClient = TLSClient(
-      try library.identity(client, serves: false, in: "/"), checksNames: client.checksName(ofMember: false))
+      try library.identity(client, serves: false, in: "/"), nameRule: client.nameRule(forMember: isMember))
     dialler.aliases = aliases
     guard let client = dialler.stream(to: host),
       let server = try library.identity(server, serves: true, in: "/").accept()

@@ -27,7 +27,7 @@ extension SentinelCore {
       guard words[1] == HelloMessage.channel else {
         return Self.error("Only HELLO messages are accepted by Sentinel instances.")
       }
-      takeHello(arguments[2])
+      takeHello(arguments[2], isFromChannel: false)
       return .integer(1)
     case "role":
       guard words.count == 1 else { return Self.error("wrong number of arguments for 'role' command") }

@@ -59,6 +59,7 @@ extension SentinelCore {
       if let error = scriptError(text, "Client reconfiguration") { return error }
       groups[g].settings.clientReconfigScript = text.isEmpty ? nil : text
     case "auth-pass":
+      if let mistake = PasswordMistake(value) { return Self.error(mistake.description) }
       groups[g].settings.authPass = value.isEmpty ? nil : value
       groups[g].reauthenticate(&context)
     case "auth-user":

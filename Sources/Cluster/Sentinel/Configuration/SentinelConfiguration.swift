@@ -142,6 +142,9 @@ package struct SentinelConfiguration: Hashable, Sendable {
   private mutating func take(_ arguments: [[UInt8]], mayRepeat: Bool, isExecutable: (String) -> Bool) -> String? {
     let words = arguments.map { String(decoding: $0, as: UTF8.self) }
     let name = words[0].lowercased()
+    if name == "auth-pass" || name == "sentinel-pass", let mistake = arguments.last.flatMap({ PasswordMistake($0) }) {
+      return mistake.description
+    }
     switch (name, words.count) {
     case ("monitor", 5): return takeMonitor(words, mayRepeat: mayRepeat)
     case ("announce-ip", 2): announceIP = words[1].isEmpty ? announceIP : words[1]

@@ -32,6 +32,7 @@ extension MonitoredGroup {
     }
     takeRole(report, ref, &context)
     takeQuorum(report, of: ref, &context)
+    if case .replica(let r) = ref, PrimaryClaim.settle(ofReplica: r, in: &self, &context) { return }
     guard !context.isTilted else { return }
     if ref == .primary { takeHandoverState(report, &context) }
     if takeMember(ref, &context) { return }

@@ -30,6 +30,7 @@ extension MonitoredGroup {
     case .follow: takeFollow(value, of: ref, &context)
     case .handover: takeHandover(value, &context)
     case .unattended(let what): logError(value, to: what, from: ref, &context)
+    case .groupLogin: guardian.takeLoginReply(value, of: ref, &context)
     case .ping, .kind, .rewrite: break
     }
   }

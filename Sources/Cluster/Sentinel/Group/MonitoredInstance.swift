@@ -94,6 +94,8 @@ struct NodeInfo: Sendable {
   /// The replication ids of its data.
   var histories: [String] = []
   var isTern = false
+  /// Another sentinel says that this replica is the primary, which its next INFO may confirm.
+  var claim: PrimaryClaim?
 
   init(role: InstanceRole, roleSince: Int64) {
     self.role = role

@@ -29,6 +29,8 @@ struct PendingReply: Hashable, Sendable {
     case handover
     /// INFO of another sentinel, which shows whether it is a Tern sentinel.
     case kind
+    /// AUTH with the group's password, to another sentinel.
+    case groupLogin
   }
   let purpose: Purpose
   let group: String
@@ -47,6 +49,10 @@ struct InstanceLink: Sendable {
     var isErrorLogged = false
     /// The node replies at once, without waiting for a quorum.
     var isUnheld = false
+    /// The sentinel at the other end takes records and hello messages only after the password of their group.
+    var needsGroupLogins: Bool = false
+    /// The groups whose password was sent to that sentinel, and not refused.
+    var groupLogins: Set<String> = []
   }
 
   /// With more unanswered commands than this, nothing periodic is sent.

@@ -4,14 +4,20 @@ import TernWire
 extension SentinelCore {
   /// Handles a hello from a subscription, or from a PUBLISH on this sentinel's port. Invalid ones are ignored, since
   /// any client can publish.
-  mutating func takeHello(_ payload: [UInt8]) {
+  ///
+  /// - Parameter isFromChannel: it has come through a node, whose clients this sentinel has not checked
+  mutating func takeHello(_ payload: [UInt8], isFromChannel: Bool) {
     guard let hello = HelloMessage(payload), hello.runID != context.settings.myID, let g = groupIndex(hello.group)
     else { return }
     // A replica that catches up replays old messages, among them those that this sentinel has sent under a former id.
     guard !announces(host: hello.host, port: hello.port, in: groups[g]) else { return }
-    if let name = groups[g].awaitedName(in: hello, &context), context.names.wait(for: name, .hello(payload)) { return }
+    if let name = groups[g].awaitedName(in: hello, &context),
+      context.names.wait(for: name, .hello(payload, isFromChannel: isFromChannel))
+    {
+      return
+    }
     guard let sentinel = meet(hello, g) else { return }
-    groups[g].takeHello(hello, from: sentinel, &context)
+    groups[g].takeHello(hello, from: sentinel, isFromChannel: isFromChannel, &context)
   }
 
   /// Whether this sentinel's own hello messages name this address.
@@ -83,9 +89,11 @@ extension MonitoredGroup {
     return context.isAwaited(hello.primaryHost) ? hello.primaryHost : nil
   }
 
-  mutating func takeHello(_ hello: HelloMessage, from sentinel: InstanceRef, _ context: inout SentinelContext) {
+  mutating func takeHello(
+    _ hello: HelloMessage, from sentinel: InstanceRef, isFromChannel: Bool, _ context: inout SentinelContext
+  ) {
     if hello.currentEpoch > context.currentEpoch { raiseEpoch(to: hello.currentEpoch, &context) }
-    takeConfiguration(of: hello, from: sentinel, &context)
+    takeConfiguration(of: hello, from: sentinel, isFromChannel: isFromChannel, &context)
     // The sentinel's position is unchanged, since a switch of the primary keeps the sentinels.
     self[sentinel].opinion.lastHello = context.now
     touch()
@@ -93,13 +101,15 @@ extension MonitoredGroup {
 
   /// The newer of two configurations wins.
   private mutating func takeConfiguration(
-    of hello: HelloMessage, from sentinel: InstanceRef, _ context: inout SentinelContext
+    of hello: HelloMessage, from sentinel: InstanceRef, isFromChannel: Bool, _ context: inout SentinelContext
   ) {
     guard hello.configEpoch > configEpoch else { return }
     // While a name is being looked up, nothing is decided. The same hello will arrive again.
     guard let isSameHost = context.isHost(hello.primaryHost, of: primary.address) else { return }
     guard isSameHost, hello.primaryPort == primary.address.port else {
       guard let new = context.resolvedAddress(host: hello.primaryHost, port: hello.primaryPort) else { return }
+      let claim = PrimaryClaim(hello: hello, sender: self[sentinel].id, heardAt: context.now)
+      guard !isFromChannel else { return claim.submit(for: new, to: &self, &context) }
       configEpoch = hello.configEpoch
       return adoptPrimary(at: new, shownAs: hello.primaryHost, from: sentinel, &context)
     }

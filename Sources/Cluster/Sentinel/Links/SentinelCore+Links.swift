@@ -91,6 +91,7 @@ extension SentinelCore {
     }
     context.links[id]?.kind = text.contains("\(Self.kindField):1") ? .fencing : .notFencing
     context.links[id]?.keepsRecords = text.contains("\(Self.recordsField):1")
+    context.links[id]?.commands?.needsGroupLogins = text.contains(Self.groupLoginLine)
     takeMemberships(text, id)
     takeGuardedEpochs(text, id)
   }
@@ -101,6 +102,9 @@ extension SentinelCore {
 
   /// A field in INFO's Sentinel section: this sentinel keeps an `ElectionRecord` for each guarded group.
   static let recordsField: String = "sentinel_tern_records"
+
+  /// A line in INFO's Sentinel section: the client that has asked must send a group's password to change that group.
+  package static let groupLoginLine: String = "sentinel_tern_login:group"
 
   /// Handles what another sentinel knows about common groups.
   mutating func takeMemberships(_ information: String, _ id: LinkID) {
@@ -157,7 +161,9 @@ extension SentinelCore {
       return
     }
     let isResignation = payload.starts(with: Succession.resignationPrefix)
-    guard isResignation || payload.starts(with: Succession.successorPrefix) else { return takeHello(payload) }
+    guard isResignation || payload.starts(with: Succession.successorPrefix) else {
+      return takeHello(payload, isFromChannel: true)
+    }
     for g in groups.indices where groups[g].primary.link == id {
       if isResignation {
         groups[g].takeResignation(payload, &context)

@@ -17,7 +17,7 @@ struct ResolvedNames: Sendable {
     case command([[UInt8]], from: SentinelClientID)
     /// A replica in the INFO of a group's primary.
     case replica(ServerAddress, group: String)
-    case hello([UInt8])
+    case hello([UInt8], isFromChannel: Bool)
   }
 
   /// Names also come from INFO and hello messages. The oldest ones are removed.

@@ -23,7 +23,7 @@ extension SentinelCore {
         context.emit(.reply(client, reply))
       case .replica(let endpoint, let group):
         if let g = groupIndex(group) { groups[g].discoverReplica(endpoint, &context) }
-      case .hello(let payload): takeHello(payload)
+      case .hello(let payload, let isFromChannel): takeHello(payload, isFromChannel: isFromChannel)
       }
     }
   }

@@ -78,6 +78,7 @@ extension Guardian {
   ) {
     for id in instances {
       poll.noteAsked(id)
+      if let ref: InstanceRef = group.ref(of: id) { Self.logIn(to: ref, of: group, &context) }
       let purpose: PendingReply.Purpose = .record(epoch: epoch, step: group.failover?.pollNumber ?? 0)
       if group.ref(of: id).map({ group.send(words, to: $0, purpose, &context) }) != true {
         poll.noteAnswer(of: id, agrees: false)

@@ -4,6 +4,7 @@
 /// |---|---|
 /// | Nodes | follows the nodes' reports about their quorum |
 /// | Records | keeps the record of elections, together with the other sentinels |
+/// | Logins | shows other sentinels the group's password, without which they refuse records |
 /// | Choice | decides who is promoted |
 /// | Promotion | orders the winner to lead |
 /// | Renewal | gives a working primary a new epoch |

@@ -163,10 +163,13 @@ final class LeaderLinks: @unchecked Sendable {
 
 extension NodeHost {
   var leaderAccess: ServerAccess {
-    let (login, source) = withCore { ($0.primaryLogin, $0.configuration.bindSourceAddress) }
+    let (login, source, isMember) = withCore {
+      ($0.primaryLogin, $0.configuration.bindSourceAddress, $0.configuration.isMember)
+    }
     var access = ServerAccess(
       name: "tern-forward", user: login?.user, password: login?.password, identity: security.linkIdentity)
     access.source = source
+    if login != nil { access.probe = isMember ? .tern : .redis }
     return access
   }
 

@@ -39,7 +39,7 @@ package final class PeerLinks: @unchecked Sendable {
   }
 
   /// Must follow a series of effects.
-  func flush() { if let (link, bytes) = unsent.take() { sockets[link]??.send(bytes) } }
+  func flush() { if let (link, bytes) = unsent.take() { sockets[link]??.request(bytes) } }
 
   /// Called when the instances or the configuration have changed.
   func updateBusySignaller(_ host: NodeHost) {
@@ -64,7 +64,9 @@ package final class PeerLinks: @unchecked Sendable {
 
   private func connect(_ link: PeerLinkID, to address: ServerAddress, _ host: NodeHost) {
     sockets[link] = .some(nil)
-    let source: String? = host.lock.withLock { host.core.configuration.bindSourceAddress }
+    let (source, hasPassword): (String?, Bool) = host.lock.withLock {
+      (host.core.configuration.bindSourceAddress, host.core.configuration.memberLogin != nil)
+    }
     Connector.connect(
       host.mainLoop, to: address.host, port: address.port, from: source, as: host.security.linkIdentity,
       withinMilliseconds: 3000
@@ -81,6 +83,7 @@ package final class PeerLinks: @unchecked Sendable {
             let now: Int64 = host.clock.wallMilliseconds()
             host.withCore { $0.peerReceived(link: link, bytes, now: now) }
           }, ended: { [self] in ended(link, $0, host) })
+        if hasPassword { socket.verify(by: .tern) }
         let now: Int64 = host.clock.wallMilliseconds()
         host.withCore { $0.peerOpened(link: link, now: now) }
       }
@@ -91,7 +94,7 @@ package final class PeerLinks: @unchecked Sendable {
     sockets[link] = nil
     let now: Int64 = host.clock.wallMilliseconds()
     let rejection: String? = error.map(\.description).flatMap {
-      $0.contains("certificate") || $0.contains("unknown ca") ? $0 : nil
+      $0.contains("certificate") || $0.contains("unknown ca") || $0 == PeerProbe.tern.failure.description ? $0 : nil
     }
     host.withCore { $0.peerEnded(link: link, isRefused: error == .refused, rejection: rejection, now: now) }
   }
@@ -124,6 +127,7 @@ package final class PeerLinks: @unchecked Sendable {
       ($0.configuration.announcedPort, $0.configuration.membership.join.addresses(port: $0.configuration.announcedPort))
     }
     let lookUp: @Sendable ([ServerAddress], String?) -> Void = { names, problem in
+      host.security.setClusterNames(names.map(\.host))
       let body: @Sendable () -> Void = {
         let (addresses, failure): ([ServerAddress], String?) = Self.resolve(names)
         report(addresses, problem ?? failure)

@@ -43,6 +43,8 @@ final class PrimaryLink: @unchecked Sendable {
         Sockets.setKeepalive(socket.descriptor)
         self.socket = socket
         socket.start(received: { [self] in received($0) }, ended: { [self] in ended($0) })
+        // Any other replica begins with PING, and sends its password only after the reply.
+        if configuration.isMember, configuration.memberLogin != nil { socket.verify(by: .tern) }
         setReading(isReading)
         host.withCore { $0.primaryConnected(link: link, now: now) }
       case .failure(let error):
@@ -54,7 +56,7 @@ final class PrimaryLink: @unchecked Sendable {
 
   func send(_ bytes: [UInt8]) {
     uncountedBytes += bytes.count
-    socket?.send(bytes)
+    socket?.request(bytes)
   }
 
   func setReading(_ isOn: Bool) {

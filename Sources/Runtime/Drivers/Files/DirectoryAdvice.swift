@@ -1,3 +1,5 @@
+internal import TernEngine
+
 /// The remedies for a data directory that a node cannot use.
 package struct DirectoryAdvice {
   /// The name by which the user sets the directory.
@@ -25,6 +27,6 @@ package struct DirectoryAdvice {
     }
     return "\(file == nil ? "The directory" : "The file") belongs to user \(owner), and this process runs as user "
       + "\(user). If the directory is only for these data, and is not mounted read-only, run "
-      + "`chown -R \(user) '\(directory)'`. Otherwise \(change)"
+      + "`chown -R \(user) \(ShellWord.quoted(directory))`. Otherwise \(change)"
   }
 }

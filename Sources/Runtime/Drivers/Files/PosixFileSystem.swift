@@ -3,10 +3,17 @@ package import TernFormats
 /// The disk, accessed with POSIX calls. Files are close-on-exec, since notification scripts of a sentinel must not
 /// inherit them.
 package struct PosixFileSystem: FileSystem {
+  private let permissions: UInt32
   private let elsewhere: @Sendable (@escaping @Sendable () -> Void) -> Bool
 
-  /// - Parameter elsewhere: runs long operations on another thread; false if it cannot
-  package init(elsewhere: @escaping @Sendable (@escaping @Sendable () -> Void) -> Bool = { _ in false }) {
+  /// - Parameters:
+  ///   - permissions: of new files
+  ///   - elsewhere: runs long operations on another thread; false if it cannot
+  package init(
+    permissions: UInt32 = SystemFile.ownerOnly,
+    elsewhere: @escaping @Sendable (@escaping @Sendable () -> Void) -> Bool = { _ in false }
+  ) {
+    self.permissions = permissions
     self.elsewhere = elsewhere
   }
 
@@ -18,9 +25,10 @@ package struct PosixFileSystem: FileSystem {
       case .replace: .replace
       case .overwrite: .readAndWrite
       }
-    return PosixFile(
-      path: path,
-      descriptor: try Self.check(.open, path) { () throws(SystemError) in try SystemFile.open(path, opening) })
+    let descriptor: Int32 = try Self.check(.open, path) { () throws(SystemError) in
+      try SystemFile.open(path, opening, permissions: permissions)
+    }
+    return PosixFile(path: path, descriptor: descriptor)
   }
 
   package func status(of path: String) throws(FileSystemError) -> FileStatus? {
@@ -41,7 +49,7 @@ package struct PosixFileSystem: FileSystem {
 
   package func createDirectory(_ path: String) throws(FileSystemError) {
     do throws(SystemError) {
-      try SystemFile.createDirectory(path)
+      try SystemFile.createDirectory(path, filePermissions: permissions)
     } catch {
       if error.code == Errno.exists, try status(of: path)?.isDirectory == true { return }
       throw Self.error(.createDirectory, path, error)

@@ -75,6 +75,7 @@ final class BusySignaller: @unchecked Sendable {
   private func makeLink(to address: ServerAddress, _ audience: Audience) -> ServerLink {
     var access: ServerAccess = ServerAccess(name: "", identity: host.security.linkIdentity)
     access.source = audience.source
+    access.probe = audience.login == nil ? nil : .tern
     return ServerLink(
       reactor, address, access, greetings: audience.login.map { [.required([Array("AUTH".utf8)] + $0)] } ?? [])
   }

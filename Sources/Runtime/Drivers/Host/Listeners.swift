@@ -135,8 +135,11 @@ package final class Listeners: @unchecked Sendable {
       }
       opened.append(socket)
       if let group = configuration.unixsocketgroup { try SystemFile.setGroup(of: full, to: group) }
+      // The socket begins as its owner's alone.
       if configuration.unixsocketperm != 0 {
         try? SystemFile.setPermissions(of: full, to: UInt32(configuration.unixsocketperm))
+      } else if configuration.unixsocketgroup != nil {
+        try? SystemFile.setPermissions(of: full, to: 0o660)
       }
     } catch {
       throw ListenError(.unixSocket(full), error)

@@ -52,7 +52,7 @@ package final class NodeHost: @unchecked Sendable {
   /// The process is a server, and has no program that embeds the node.
   package var isDedicated: Bool { options.isServerProcess }
   package var modules: NodeModules { options.commands.modules }
-  var fileSystem: any FileSystem { PosixFileSystem(elsewhere: { BackgroundThread.run($0) }) }
+  let fileSystem: any FileSystem
   /// Guarded by the lock.
   package let core: NodeCore
   /// The core's engine. Reference counting would take a fifth of the time of the shortest calls.
@@ -105,6 +105,7 @@ package final class NodeHost: @unchecked Sendable {
     core.reviewMemoryLimits()
     core.engine.secret = SystemRandomNumberGenerator()
     limits = ConnectionLimits(configuration)
+    fileSystem = PosixFileSystem(permissions: UInt32(configuration.filePermissions)) { BackgroundThread.run($0) }
     security = options.encryption.shared ?? HostSecurity(options.tls, isAlwaysNeeded: options.choosesTLSPort)
     core.engine.setTimeSliceReplyBytesMax(limits.replyBytesPerLockHold)
     for loop in loops {

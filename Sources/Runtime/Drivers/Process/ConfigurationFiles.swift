@@ -17,8 +17,11 @@ package enum ConfigurationFiles {
     environment.readStandardInput = { _ throws(ConfigurationReason) in try read("stdin", Descriptor.standardInput) }
     let commandNames: Set<String> = Set(modules.nodeCommands.map { "\($0.name)" })
     environment.hasCommand = { commandNames.contains(String(decoding: $0, as: UTF8.self).uppercased()) }
-    environment.checkLogFile = { path, directory throws(ConfigurationReason) in
-      do throws(SystemError) { Descriptor.close(try SystemFile.open(FilePaths.join(directory, path), .append)) } catch {
+    environment.checkLogFile = { configuration throws(ConfigurationReason) in
+      let path: String = FilePaths.join(configuration.dir.path, configuration.logfile)
+      do throws(SystemError) {
+        Descriptor.close(try SystemFile.open(path, .append, permissions: UInt32(configuration.filePermissions)))
+      } catch {
         throw ConfigurationReason(error.description)
       }
     }
@@ -112,7 +115,7 @@ package enum ConfigurationFiles {
       let new: [UInt8]
       do throws(ConfigurationReason) { new = try text(old) } catch { return "\(path): \(error)" }
       // The file may hold passwords, so the new one must not be more readable than the old one.
-      let mode: UInt32 = given ?? (try? SystemFile.status(of: target))?.permissions ?? 0o644
+      let mode: UInt32 = given ?? (try? SystemFile.status(of: target))?.permissions ?? SystemFile.ownerOnly
       let descriptor = try PosixFileSystem.check(.open, temporary) { () throws(SystemError) in
         try SystemFile.open(temporary, .create, permissions: mode)
       }

@@ -2,6 +2,36 @@
 final class LinkSocket: StreamSocket, @unchecked Sendable {
   private var onBytes: ((UnsafeRawBufferPointer) -> Void)?
   private var onEnd: ((SystemError?) -> Void)?
+  /// Set until the server has answered the probe.
+  private var probing: (probe: PeerProbe, reply: [UInt8], heldRequests: [UInt8])?
+
+  /// Holds back all requests until the server has answered `probe`. Call this before the first request.
+  func verify(by probe: PeerProbe) {
+    send(probe.request)
+    probing = (probe, [], [])
+  }
+
+  func request(_ bytes: [UInt8]) {
+    if probing == nil { send(bytes) } else { probing?.heldRequests += bytes }
+  }
+
+  private func takeProbeReply(_ bytes: UnsafeRawBufferPointer) {
+    probing?.reply += bytes
+    guard let (probe, reply, heldRequests) = probing else { return }
+    guard let end: Int = reply.firstIndex(of: UInt8(ascii: "\n")) else {
+      if reply.count > PeerProbe.replyBytesMax { self.end(probe.failure) }
+      return
+    }
+    switch probe.verdict(on: String(decoding: reply[..<end].dropLast(), as: UTF8.self)) {
+    case .accepted:
+      probing = nil
+      if !heldRequests.isEmpty { send(heldRequests) }
+    case .unavailable:
+      reply.withUnsafeBytes { onBytes?($0) }
+      self.end(nil)
+    case .stranger: self.end(probe.failure)
+    }
+  }
 
   /// Begins to read.
   ///
@@ -26,7 +56,8 @@ final class LinkSocket: StreamSocket, @unchecked Sendable {
     let room = reactor.room
     let count = take(room.baseAddress, room.count)
     if count > 0 {
-      onBytes?(UnsafeRawBufferPointer(rebasing: room[..<count]))
+      let bytes = UnsafeRawBufferPointer(rebasing: room[..<count])
+      if probing == nil { onBytes?(bytes) } else { takeProbeReply(bytes) }
     } else {
       endIfOver(count)
     }

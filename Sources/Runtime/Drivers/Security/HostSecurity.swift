@@ -13,13 +13,14 @@ final class HostSecurity: Sendable {
     var nextCheck: Int64 = 0
 
     func client(toMember: Bool) -> TLSClient? {
-      identity.map { TLSClient($0, checksNames: settings.checksName(ofMember: toMember)) }
+      identity.map { TLSClient($0, nameRule: settings.nameRule(forMember: toMember)) }
     }
   }
 
   private let library: (any TLSLibrary)?
   private let isAlwaysNeeded: Bool
   private let state = Mutex(State())
+  private let clusterNames: Mutex<[String]> = Mutex([])
 
   /// - Parameter isAlwaysNeeded: load certificates even if the configuration has no port for TLS
   init(_ library: (any TLSLibrary)?, isAlwaysNeeded: Bool) {
@@ -30,9 +31,22 @@ final class HostSecurity: Sendable {
   /// For clients.
   var serverIdentity: (any TLSIdentity)? { state.withLock { $0.identity } }
   /// For connections to the primary, to other members and to sentinels; nil: they are not encrypted.
-  var linkIdentity: TLSClient? { state.withLock { $0.settings.replication ? $0.client(toMember: true) : nil } }
+  var linkIdentity: TLSClient? {
+    var client: TLSClient? = state.withLock { $0.settings.replication ? $0.client(toMember: true) : nil }
+    client?.aliases = clusterNames.withLock { $0 }
+    return client
+  }
+  /// For the connections of a command-line tool, which has a replica's settings.
+  var toolIdentity: TLSClient? {
+    var client: TLSClient? = linkIdentity
+    client?.isTool = true
+    return client
+  }
   /// For MIGRATE and the mirror, which connect to servers outside the group.
   var migrationIdentity: TLSClient? { state.withLock { $0.settings.cluster ? $0.client(toMember: false) : nil } }
+
+  /// Members dial the addresses behind these names of `tern-join`, so a certificate for a name must be accepted there.
+  func setClusterNames(_ names: [String]) { clusterNames.withLock { $0 = names } }
 
   /// Reads the certificates if the configuration needs any. Returns the reason if that fails, and then changes nothing.
   /// Blocks.

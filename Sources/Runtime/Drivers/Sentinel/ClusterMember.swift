@@ -70,7 +70,10 @@ final class ClusterMember: @unchecked Sendable {
   /// Tells the sentinel what the members have decided.
   func announce(_ view: GroupView) {
     guard !isOver else { return }
-    sentinel.laterEvent { [name = settings.name] in $0.adopt(view, ofMaster: name, now: $1) }
+    sentinel.laterEvent { [name = settings.name, sentinel] in
+      sentinel.memberAddresses = view.nodes
+      $0.adopt(view, ofMaster: name, now: $1)
+    }
   }
 
   /// Blocks until the sentinel has stopped.

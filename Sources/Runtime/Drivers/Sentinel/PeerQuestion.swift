@@ -1,6 +1,6 @@
 internal import TernEngine
 
-/// Sends a few commands to another server on a separate connection, and returns all replies together, or none.
+/// Sends a few commands to another Tern on a separate connection, and returns all replies together, or none.
 enum PeerQuestion {
   /// Call this on `loop`. `completion` is called there once, after this method has returned.
   ///
@@ -11,7 +11,9 @@ enum PeerQuestion {
   ) {
     let requests: [[[UInt8]]] = logins.map { [Array("AUTH".utf8)] + $0 } + commands.map { $0.map { Array($0.utf8) } }
     var access = ServerAccess(name: "", identity: identity)
-    (access.source, access.connectMilliseconds) = (source, limit)
+    access.source = source
+    access.connectMilliseconds = limit
+    access.probe = logins.isEmpty ? nil : .tern
     var limits = RESPReplyParser.Limits()
     (limits.bulkBytesMax, limits.elementsMax) = (1 << 20, 4096)
     let link = ServerLink(loop, ServerAddress(host: host, port: port), access, greetings: [], limits: limits)

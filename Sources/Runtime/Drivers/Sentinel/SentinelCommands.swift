@@ -1,5 +1,6 @@
 internal import TernEngine
 internal import TernNode
+internal import TernSentinel
 
 /// The command table of a sentinel: the engine's commands about connections and pub/sub, and those that `SentinelCore`
 /// answers.
@@ -11,6 +12,17 @@ enum SentinelCommands {
   }()
 
   static let forward: CommandSpec.Handler = { call throws(CommandError) in NodeCore.forward(call) }
+
+  /// A stranger's hello message is dropped without an error, which would make redis-sentinel repeat it ten times a
+  /// second. The same message arrives through the group's nodes.
+  private static func takeHello(_ call: Call) throws(CommandError) {
+    if let door = call.engine.access.doorkeeper as? SentinelDoor, let hello = HelloMessage(call.bytes(2)),
+      !door.trusts(call.session, asSentinelOf: hello.group)
+    {
+      return call.reply.integer(1)
+    }
+    NodeCore.forward(call)
+  }
 
   private static let sentinel = CommandSpec(
     "SENTINEL", arity: -2, flags: [.admin, .sentinel, .onlySentinel], group: .sentinel, since: "2.8.4",
@@ -28,7 +40,7 @@ enum SentinelCommands {
   private static let publish = CommandSpec(
     "PUBLISH", arity: 3, flags: [.pubsub, .loading, .stale, .fast, .sentinel], group: .pubsub, since: "2.0.0",
     summary: "Accepts a hello message of another sentinel.", complexity: "O(1)",
-    arguments: [CommandArgument("channel", .string), CommandArgument("message", .string)], handler: forward)
+    arguments: [CommandArgument("channel", .string), CommandArgument("message", .string)], handler: takeHello)
   private static let role = CommandSpec(
     "ROLE", arity: 1, flags: [.noScript, .loading, .stale, .fast, .sentinel], categories: [.admin, .dangerous],
     group: .server,

@@ -24,6 +24,8 @@ package final class SentinelHost: @unchecked Sendable {
   private var isPerforming = false
   private enum Phase { case new, monitoring, stopped }
   private var phase: Phase = .new
+  /// In a member of a cluster: the other members' addresses, at which nothing but Tern may get the password.
+  var memberAddresses: [ServerAddress] = []
   private var isStopped: Bool { phase == .stopped }
   private var timer: ReactorTimer?
   /// Called on the main loop for each published event. Set before the start.
@@ -56,6 +58,11 @@ package final class SentinelHost: @unchecked Sendable {
     node = NodeHost(configuration: configuration, options: options)
     loop = node.mainLoop
     node.withCore { $0.engine.settings.serverMode = "sentinel" }
+    // A member's sentinel has the users and the protected mode of its node.
+    if options.encryption.shared == nil, !configuration.protectedMode, !configuration.states("protected-mode") {
+      node.withCore { $0.engine.access.doorkeeper = SentinelDoor() }
+      updateDoor()
+    }
     if state.keepsUsers { node.effects.onUsersChanged = { [unowned self] in event { $0.save(now: $1) } } }
     node.effects.onCommand = { [unowned self] sessionID, arguments in command(arguments, of: sessionID) }
   }
@@ -159,7 +166,14 @@ package final class SentinelHost: @unchecked Sendable {
     }
   }
 
+  /// Call this when a group, its password or its primary may have changed.
+  private func updateDoor() {
+    let groups: [GroupEntry] = core.groupEntries
+    node.withCore { ($0.engine.access.doorkeeper as? SentinelDoor)?.groups = groups }
+  }
+
   private func persist(_ lines: [SentinelDirectiveLine]) {
+    updateDoor()
     let users: [[[UInt8]]]? = state.keepsUsers ? node.withCore { $0.engine.access.allLines } : nil
     node.inBackground { [self] in
       let failure = state.write(lines, users: users) { node.log(.warning, $0) }
@@ -224,7 +238,9 @@ package final class SentinelHost: @unchecked Sendable {
     let own = core.informationSection()
     let now = node.clock.wallMilliseconds()
     node.withCore { core in
-      let texts = wanted.map { $0 == "sentinel" ? own : core.info(InfoSections([$0])) }
+      let isStranger: Bool = core.engine.sessions[sessionID]?.gates.contains(.stranger) == true
+      let login: String = isStranger ? SentinelCore.groupLoginLine + "\r\n" : ""
+      let texts = wanted.map { $0 == "sentinel" ? own + login : core.info(InfoSections([$0])) }
       core.completeHostWait(sessionID: sessionID, now: now) { $0.bulk(texts.joined(separator: "\r\n")) }
     }
   }

@@ -8,6 +8,8 @@ final class SentinelLink: @unchecked Sendable {
   private var socket: LinkSocket?
   private var parser: RESPReplyParser
   private var isClosed = false
+  /// Precedes the first command if that is a login.
+  private var probe: PeerProbe?
 
   init(_ host: SentinelHost, _ id: SentinelConnectionID) {
     self.host = host
@@ -27,7 +29,8 @@ final class SentinelLink: @unchecked Sendable {
       return
     }
     var client: TLSClient? = host.node.security.linkIdentity
-    client?.aliases = [name]
+    client?.aliases.insert(name, at: 0)
+    probe = host.memberAddresses.contains(ServerAddress(host: name, port: port)) ? .tern : .redis
     // The core has a shorter timeout; this one only limits how long the system keeps a forgotten attempt open.
     Connector.connect(
       host.loop, to: address, port: port, from: host.sourceAddress, as: client, withinMilliseconds: 60_000
@@ -39,7 +42,10 @@ final class SentinelLink: @unchecked Sendable {
     }
   }
 
-  func send(_ arguments: [[UInt8]]) { socket?.send(RESPCommand.encode(arguments)) }
+  func send(_ arguments: [[UInt8]]) {
+    if let probe: PeerProbe = probe.take(), arguments.first == Array("AUTH".utf8) { socket?.verify(by: probe) }
+    socket?.request(RESPCommand.encode(arguments))
+  }
 
   /// The connection causes no more events.
   func close() {

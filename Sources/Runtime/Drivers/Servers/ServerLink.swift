@@ -12,6 +12,8 @@ package struct ServerAccess: Sendable {
   package var source: String?
   /// As `CLIENT LIST` shows it.
   package var name: String
+  /// What the server must answer before it gets any request; nil if no request has a password of this node's group.
+  package var probe: PeerProbe?
   package var connectMilliseconds: Int64 = 5000
   /// A server that has not answered for this long counts as down.
   package var silenceMilliseconds: Int64 = 15_000
@@ -200,12 +202,13 @@ final class ServerLink: @unchecked Sendable {
         heardAt = reactor.clock.monotonicNanoseconds()
         socket.start(
           received: { [self] in received($0) }, ended: { [self] _ in close("\(address) has closed the connection") })
+        if let probe: PeerProbe = access.probe { socket.verify(by: probe) }
         if greetings.isEmpty { scheduleSend() } else { greet(greetings) }
       }
     }
   }
 
-  private func greet(_ greetings: [Greeting]) { socket?.send(greetings.flatMap { RESPCommand.encode($0.words) }) }
+  private func greet(_ greetings: [Greeting]) { socket?.request(greetings.flatMap { RESPCommand.encode($0.words) }) }
 
   private func scheduleSend() {
     guard isReady, !isSendScheduled else { return }
@@ -229,13 +232,13 @@ final class ServerLink: @unchecked Sendable {
       if request.bytes.count <= Self.joinedBytesMax {
         joined += request.bytes
       } else {
-        if !joined.isEmpty { socket.send(joined) }
+        if !joined.isEmpty { socket.request(joined) }
         joined = []
-        socket.send(request.bytes)
+        socket.request(request.bytes)
       }
     }
     waiting.removeAll(keepingCapacity: true)
-    if !joined.isEmpty { socket.send(joined) }
+    if !joined.isEmpty { socket.request(joined) }
     finishAnswered()
   }
 

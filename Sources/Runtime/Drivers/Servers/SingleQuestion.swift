@@ -20,7 +20,7 @@ package enum SingleQuestion {
       PeerQuestion.ask(
         [words], logins: configuration.memberLogin.map { [$0] } ?? [], host: address.host, port: address.port,
         source: nil,
-        identity: security.linkIdentity, withinMilliseconds: 5000, on: loop
+        identity: security.toolIdentity, withinMilliseconds: 5000, on: loop
       ) { outcome.set($0?.first.map { .success($0) } ?? .failure(Malformed("there is no answer"))) }
     }
     return outcome.wait()

@@ -98,7 +98,7 @@ package final class ToolConnection: TransferServer {
       configuration.tls.replication && configuration.tls.certFile == nil && configuration.tls.clientCertFile == nil
     access = ServerAccess(
       name: "tern-transfer", user: configuration.masteruser, password: configuration.masterauth,
-      identity: security?.linkIdentity)
+      identity: security?.toolIdentity)
     link = ServerLink(loop, address, access)
   }
 

@@ -23,12 +23,19 @@ enum ClusterCommands {
       "READY", arity: -2, flags: [.noScript, .stale, .loading, .fast], group: .server, since: "7.0.0",
       summary: "Fails unless this node has caught up with its leader.", complexity: "O(1)",
       arguments: [CommandArgument("strict", .pureToken, token: "STRICT", optional: true)], handler: ready),
+    CommandSpec(
+      "IDENTIFY", arity: 2, flags: [.noScript, .stale, .loading, .fast, .noAuth, .allowBusy], group: .server,
+      since: "7.0.0", summary: "Says that this is Tern. Members ask this before they send their password.",
+      complexity: "O(1)", handler: identify),
   ]
+
+  private static func identify(_ call: Call) throws(CommandError) { call.reply.simple("TERN") }
 
   static let help: [String] = [
     "NODES", "    List the instances with their ids, addresses, zones and roles.", "HANDOVER [<id-or-address>]",
     "    Make another voter the leader. No write is lost.", "DOCTOR",
     "    Say whether the cluster is safe, and what to do if not.",
+    "IDENTIFY", "    Say that this is Tern. It needs no login.",
     "READY [STRICT]",
     """
         For probes: fails while this node loads, catches up or stops. STRICT: also while it waits for other \

@@ -48,11 +48,21 @@ enum ConfigurationCommands {
   static func get(_ call: Call) throws(CommandError) {
     let patterns: [[UInt8]] = (2..<call.count).map { call.bytes($0) }
     let parameters = inPlace(&call.node.configuration) { $0.parameters(matching: patterns) }
+    let mayReadSecrets: Bool = call.engine.access.mayReadSecrets(call)
     call.reply.map(parameters.count)
     for parameter in parameters {
       call.reply.bulk(parameter.name)
-      call.reply.bulk(parameter.value)
+      call.reply.bulk(mayReadSecrets ? parameter.value : withoutSecrets(parameter))
     }
+  }
+
+  private static func withoutSecrets(_ parameter: Configuration.Parameter) -> [UInt8] {
+    if Directive.named(parameter.name)?.traits.contains(.password) == true, !parameter.value.isEmpty {
+      return Array("(redacted)".utf8)
+    }
+    // The location of a backup may contain the keys of an object store.
+    guard parameter.value.starts(with: "rclone:".utf8) else { return parameter.value }
+    return Array(Credentials.hidden(in: String(decoding: parameter.value, as: UTF8.self)).utf8)
   }
 
   static func set(_ call: Call) throws(CommandError) {

@@ -62,6 +62,7 @@ enum ReplicationCommands {
   static func replicaOf(_ call: Call) throws(CommandError) {
     let node = call.node
     guard node.failover == nil else { throw CommandError("ERR REPLICAOF not allowed while failing over.") }
+    guard ReplicationSource.isHost(call.text(1)) else { throw CommandError("ERR Invalid master host") }
     if node.quorum != nil { return try QuorumCommands.replicaOf(call) }
     if call.is(1, "NO"), call.is(2, "ONE") {
       guard node.isReplica else { return call.reply.ok() }

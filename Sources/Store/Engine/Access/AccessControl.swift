@@ -15,6 +15,8 @@ package final class AccessControl {
   package var group: GroupAccess = GroupAccess()
   /// Only in a `tern-join` cluster.
   @exclusivity(unchecked) package var authority: (any UserAuthority)?
+  /// Only on a sentinel.
+  @exclusivity(unchecked) package var doorkeeper: (any Doorkeeper)?
 
   package enum FileCommand: Sendable {
     case save, load

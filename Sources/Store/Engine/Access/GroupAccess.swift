@@ -64,6 +64,17 @@ extension AccessControl {
     user.name == group.memberUser || ["tern|member", "psync", "client|force-records"].contains { allows(user, $0) }
   }
 
+  /// Such a user could redirect or copy the data anyway.
+  func maySpeakAsSentinel(_ user: User) -> Bool {
+    let rights: [String] = ["slaveof", "replicaof", "psync", "tern|member"]
+    return !user.isRestricted || rights.contains { allows(user, $0) }
+  }
+
+  /// Whether the caller is a user who may change passwords by CONFIG SET. A console without logins has no user.
+  package func mayReadSecrets(_ call: Call) -> Bool {
+    !call.users.isEmpty && call.users.allSatisfy { !$0.isRestricted || allows($0, "config|set") }
+  }
+
   private func runsSentinels(_ user: User) -> Bool {
     group.hasOwnSentinels && user.name == group.memberUser && (group.isOfMemberSentinel || grantsReplication(user))
   }

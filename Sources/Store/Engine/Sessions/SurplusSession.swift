@@ -11,7 +11,8 @@ package enum SurplusSession {
     let name: String = record?.pointee.fullName ?? ""
     if name == "auth" || name == "replconf" { return false }
     if name == "tern", count > 1,
-      ["READY", "DOCTOR"].contains(String(decoding: arguments[1].buffer.prefix(8), as: UTF8.self).uppercased())
+      ["READY", "DOCTOR", "IDENTIFY"].contains(
+        String(decoding: arguments[1].buffer.prefix(9), as: UTF8.self).uppercased())
     {
       return false
     }

@@ -60,7 +60,7 @@ typedef void (*tern_visitor)(const char *name, void *context);
 int tern_list(const char *directory, tern_visitor visit, void *context);
 int tern_glob(const char *pattern, tern_visitor visit, void *context);
 int tern_real_path(const char *path, tern_visitor visit, void *context);
-int tern_make_directory(const char *path);
+int tern_make_directory(const char *path, uint32_t permissions);
 int tern_rename(const char *path, const char *target);
 int tern_hard_link(const char *path, const char *target);
 /// A file or an empty directory.
@@ -191,6 +191,8 @@ int tern_system_name(tern_visitor visit, void *context);
 int tern_executable_path(tern_visitor visit, void *context);
 /// Visits nothing if the C library does not tell them.
 int tern_arguments(tern_visitor visit, void *context);
+/// Overwrites an argument with asterisks, also where ps reads it. The program's name has the position 0.
+void tern_hide_argument(int position);
 int tern_processor_count(void);
 int64_t tern_physical_bytes(void);
 

@@ -1,3 +1,5 @@
+internal import TernEngine
+
 /// The remedies that an import's errors and warnings name, in the terms of the command line or of Swift.
 struct ImportAdvice: Sendable {
   let dateOrder: String
@@ -15,7 +17,7 @@ struct ImportAdvice: Sendable {
     decimalMark: "add --decimal point or --decimal comma",
     dropColumn: "drop one with --ignore",
     keepFields: "--existing update keeps it",
-    renameOrIgnore: { "add --rename '\($0)=FIELD' or --ignore '\($0)'" })
+    renameOrIgnore: { "add --rename \(ShellWord.quoted($0 + "=FIELD")) or --ignore \(ShellWord.quoted($0))" })
 
   static let swift: ImportAdvice = ImportAdvice(
     dateOrder: "set ImportOptions.dates to .dayFirst or .monthFirst",

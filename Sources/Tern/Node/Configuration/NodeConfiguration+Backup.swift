@@ -39,8 +39,15 @@ public struct BackupLocation: Sendable {
     public let timeline: String
   }
 
-  let path: String
+  /// An rclone remote may contain the keys of its store.
+  private let concealedPath: Concealed<String>
+  var path: String { concealedPath.value }
   let store: (any ObjectStore)?
+
+  init(path: String, store: (any ObjectStore)?) {
+    concealedPath = Concealed(path)
+    self.store = store
+  }
 
   /// Returns the location of a folder, which is best kept on another disk. For a restore, the path may also name an RDB
   /// file, or a copy of a node's directory.

@@ -22,10 +22,10 @@ extension Node.Configuration {
 
     /// Which servers must show a certificate for the host name or address by which they were reached.
     public enum NameCheck: String, Hashable, Sendable {
-      /// Checks the names of servers outside the node's own group: those of a ``RedisClusterKeyspace``, a mirror or
-      /// `MIGRATE`. With ``TLS/trustsSystemAuthorities``, it checks the names of all servers.
+      /// Checks the names of all servers. The primary, other members and sentinels may instead show a certificate that
+      /// lists no names, or the same names as this node's, unless ``TLS/trustsSystemAuthorities`` is set.
       case automatic = "auto"
-      /// Checks the names of all servers, including the primary, other members and sentinels.
+      /// Checks the names of all servers, without exceptions.
       case always = "yes"
       /// Checks no names. As in Redis, the authority's signature is enough.
       case never = "no"
@@ -37,7 +37,11 @@ extension Node.Configuration {
     /// The path of a file with the certificate's private key.
     public var key: String
     /// The password of the private key, if the file at `key` is encrypted.
-    public var keyPassword: String?
+    public var keyPassword: String? {
+      get { concealedKeyPassword.value }
+      set { concealedKeyPassword.value = newValue }
+    }
+    private var concealedKeyPassword: Concealed<String?> = Concealed(nil)
     /// The path of a file with the certificates of the authorities that sign the certificates of clients and other
     /// nodes.
     public var authority: String?

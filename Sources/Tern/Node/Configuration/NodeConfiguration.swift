@@ -126,10 +126,18 @@ extension Node {
     /// The cluster that this node belongs to. This requires a port, and `replicaOf` must be nil.
     public var cluster: Cluster?
     /// The password that clients must send, and that this node sends to its primary.
-    public var password: String?
+    public var password: String? {
+      get { concealedPassword.value }
+      set { concealedPassword.value = newValue }
+    }
+    private var concealedPassword: Concealed<String?> = Concealed(nil)
     /// Another password that this node accepts while ``password`` is being changed. See
     /// <doc:Deploying#Change-the-password>.
-    public var secondPassword: String?
+    public var secondPassword: String? {
+      get { concealedSecondPassword.value }
+      set { concealedSecondPassword.value = newValue }
+    }
+    private var concealedSecondPassword: Concealed<String?> = Concealed(nil)
     /// The users that may connect besides the default user, whose password is `password`.
     ///
     /// Once a command has changed or removed a user, the members of a cluster ignore their configuration for that user
@@ -188,7 +196,11 @@ extension Node {
     /// such calls regardless of this setting.
     public var slotCheck = SlotCheck.off
     /// Directives in the syntax of redis.conf, one on each line. They override all other settings.
-    public var text = ""
+    public var text: String {
+      get { concealedText.value }
+      set { concealedText.value = newValue }
+    }
+    private var concealedText: Concealed<String> = Concealed("")
     /// Likely mistakes in the environment that these settings come from.
     var slips: [SettingSlip] = []
     /// The variable or key that has set `directory`, and its value.
@@ -231,6 +243,9 @@ extension Node.Configuration {
     if secondPassword?.isEmpty == false, password == nil {
       throw TernError(.configuration, "secondPassword needs a password")
     }
+    try Self.check(password: password, of: "the node")
+    try Self.check(password: secondPassword, of: "the node")
+    for user in users { try user.checkPassword() }
     if let directory { try DirectoryCreation.create(directory, advice: DirectoryAdvice(setting: directorySetting)) }
     var configuration: TernNode.Configuration
     let generatedLines: String = self.lines + (try tlsLines() + clusterLines()).map { $0 + "\n" }.joined()
@@ -257,6 +272,12 @@ extension Node.Configuration {
       throw TernError(.configuration, "\(promise.name): \(promise.reason)")
     }
     return configuration
+  }
+
+  /// The parser would find such a mistake too, but its error quotes the line with the password.
+  static func check(password: String?, of owner: String) throws(TernError) {
+    guard let password, let mistake = PasswordMistake(password.utf8) else { return }
+    throw TernError(.configuration, "\(owner): \(mistake)")
   }
 
   /// Decides what neither ``persistence`` nor the directives state.

@@ -30,27 +30,58 @@ extension Node {
   public struct User: Sendable, Hashable, CustomStringConvertible {
     /// The name with which the user logs in by `AUTH`. It must not contain spaces.
     public var name: String
-    /// The user's password. If nil, any password is accepted.
-    public var password: String?
+    /// The user's password. A node refuses to start if it is nil or empty, as after a missing environment variable. For
+    /// a user who needs none, use ``withoutPassword(_:_:)``.
+    public var password: String? {
+      get { concealedPassword.value }
+      set { concealedPassword.value = newValue }
+    }
+    private var concealedPassword: Concealed<String?> = Concealed(nil)
     /// The user's rights. They are applied in order, so later rights override earlier ones.
     public var rights: [Right]
+    private var needsNoPassword: Bool = false
 
     /// Creates an enabled user with the given password and rights.
     public init(_ name: String, password: String?, _ rights: Right...) {
       self.name = name
-      self.password = password
       self.rights = rights
+      self.password = password
+    }
+
+    /// Returns a user as whom everybody who reaches the port may log in, with any password.
+    public static func withoutPassword(_ name: String, _ rights: Right...) -> User {
+      var user = User(name, password: nil)
+      user.rights = rights
+      user.needsNoPassword = true
+      return user
+    }
+
+    func checkPassword() throws(TernError) {
+      // A right may give the password as a hash.
+      let hasOtherLogin: Bool = needsNoPassword || rights.contains(where: \.isAboutPassword)
+      guard password?.isEmpty == false || password == nil && hasOtherLogin else {
+        throw TernError(
+          .configuration,
+          """
+          the password of the user '\(name)' is \(password == nil ? "missing" : "empty"). Is its variable set? For a \
+          user who needs no password, write Node.User.withoutPassword
+          """)
+      }
+      try Configuration.check(password: password, of: "the user '\(name)'")
     }
 
     /// The user's name and rights as text. The password is omitted.
-    public var description: String { "user \(name) \(rights.map(\.rule).joined(separator: " "))" }
+    public var description: String { "user \(name) \(rights.map(\.shown).joined(separator: " "))" }
 
     /// A rule that grants or denies a user access to commands, keys or channels. It is one of Redis's ACL rules.
     public struct Right: Sendable, Hashable {
-      let rule: String
+      private let concealedRule: Concealed<String>
+      var rule: String { concealedRule.value }
+      var isAboutPassword: Bool { rule.hasPrefix(">") || rule.hasPrefix("#") }
+      var shown: String { isAboutPassword ? "\(concealedRule)" : rule }
 
       /// Creates a right from any rule in Redis's ACL syntax, such as `+config|get` or `(+get ~public:*)`.
-      public init(rule: String) { self.rule = rule }
+      public init(rule: String) { concealedRule = Concealed(rule) }
 
       /// Allows reading and changing the keys that match a glob pattern.
       public static func keys(_ pattern: String) -> Self { Self(rule: "~" + pattern) }
@@ -121,6 +152,9 @@ extension Node {
     }
 
     /// The words of a `user` line.
-    var words: [String] { [name, "on", password.map { ">" + $0 } ?? "nopass"] + rights.map(\.rule) }
+    var words: [String] {
+      let login: [String] = password.map { [">" + $0] } ?? (needsNoPassword ? ["nopass"] : [])
+      return [name, "on"] + login + rights.map(\.rule)
+    }
   }
 }

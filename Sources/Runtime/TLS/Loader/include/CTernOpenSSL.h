@@ -62,6 +62,7 @@ struct asn1_string_st;
   F(int, SSL_session_reused, (const struct ssl_st *)) \
   F(int, SSL_get_error, (const struct ssl_st *, int)) \
   F(long, SSL_get_verify_result, (const struct ssl_st *)) \
+  F(struct x509_st *, SSL_CTX_get0_certificate, (const struct ssl_ctx_st *)) \
   F(struct x509_st *, SSL_get0_peer_certificate, (const struct ssl_st *)) \
   F(int, SSL_pending, (const struct ssl_st *)) \
   F(int, SSL_read, (struct ssl_st *, void *, int)) \
@@ -94,6 +95,8 @@ struct asn1_string_st;
   F(void *, X509_get_ext_d2i, (const struct x509_st *, int, int *, int *)) \
   F(void *, GENERAL_NAME_get0_value, (const struct GENERAL_NAME_st *, int *)) \
   F(void, GENERAL_NAMES_free, (struct stack_st_GENERAL_NAME *)) \
+  F(const unsigned char *, ASN1_STRING_get0_data, (const struct asn1_string_st *)) \
+  F(int, ASN1_STRING_length, (const struct asn1_string_st *)) \
   F(int, ASN1_STRING_to_UTF8, (unsigned char **, const struct asn1_string_st *))
 
 // C(type, name, value)
@@ -141,6 +144,8 @@ struct asn1_string_st;
   C(unsigned int, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS, 0x4) \
   C(int, NID_commonName, 13) \
   C(int, NID_subject_alt_name, 85) \
+  C(int, GEN_DNS, 2) \
+  C(int, GEN_IPADD, 7) \
   C(int, GEN_URI, 6)
 
 #define TERN_OPENSSL_CONSTANT(type, name, value) static const type TERN_##name = value;

@@ -42,6 +42,18 @@ extension PubSubCommands {
   static func publish(_ call: Call) throws(CommandError) { try publish(call, sharded: false) }
   static func spublish(_ call: Call) throws(CommandError) { try publish(call, sharded: true) }
 
+  private static let helloChannel: StaticString = "__sentinel__:hello"
+
+  /// Sentinels connect to the addresses in hello messages, and log in there. So an application's user must not send
+  /// one.
+  @inline(never)
+  private static func checkHello(_ call: Call) throws(CommandError) {
+    guard call.text(1) == "\(helloChannel)", !call.users.allSatisfy(call.engine.access.maySpeakAsSentinel) else {
+      return
+    }
+    throw CommandError("NOPERM only a user who may run REPLICAOF or PSYNC may publish on \(helloChannel)")
+  }
+
   private static func publish(_ call: Call, sharded: Bool) throws(CommandError) {
     let engine = call.engine
     if call.isReservedMessage {
@@ -53,6 +65,7 @@ extension PubSubCommands {
       // A client with a pattern such as `*` does not get these on the leader either.
       return call.reply.integer(0)
     }
+    if call[1].count == Self.helloChannel.utf8CodeUnitCount, !sharded { try checkHello(call) }
     // A replica delivers a client's message to its own subscribers only. One that a follower's program has sent is
     // meant for all nodes.
     if engine.effects.isFollowing, call.session.name.elementsEqual("tern-forward".utf8) {
