@@ -1,7 +1,7 @@
 # An image with tern-server, also under Redis's names, redis-cli, and rclone for backups. From the root of this repository:
 #
 #   docker build -t tern -f Samples/Docker/Dockerfile .
-#   docker run -d --name tern -p 6379:6379 -v tern:/data tern
+#   docker run -d --name tern -p 6379:6379 -v tern:/data -e REDISCLI_AUTH=secret tern --requirepass secret
 #   docker exec -it tern redis-cli
 #
 # The compose files in this folder start clusters.

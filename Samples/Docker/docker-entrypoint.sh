@@ -11,9 +11,6 @@ case $1 in
   *) exec "$@" ;;
 esac
 
-# The files contain the users' data.
-[ "$(umask)" != 0022 ] || umask 0077
-
 # With its path, because busybox has its own setpriv, which cannot do this.
 as_redis='/usr/bin/setpriv --reuid=redis --regid=redis --clear-groups'
 

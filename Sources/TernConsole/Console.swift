@@ -131,7 +131,7 @@ public final class Console: Service, Sendable {
     } else {
       site.start()
     }
-    if let link { site.log("Web console: \(link)") }
+    if let link { site.log(link: link) }
     try? await gracefulShutdown()
     boundPort.withLock { $0 = nil }
     server?.stop()

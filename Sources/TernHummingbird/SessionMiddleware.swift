@@ -26,7 +26,8 @@ public final class RequestSession<Value: Codable & Sendable>: Sendable {
     _modify {
       let old: Value? = state.withLock { $0.value }
       var new: Value? = old
-      defer { store(new, needsID: !Self.emptyProperties(of: old).isSubset(of: Self.emptyProperties(of: new))) }
+      let empty: Set<String> = Self.emptyProperties(of: old as Any)
+      defer { store(new, needsID: !empty.isSubset(of: Self.emptyProperties(of: new as Any))) }
       yield &new
     }
   }
@@ -39,14 +40,13 @@ public final class RequestSession<Value: Codable & Sendable>: Sendable {
     }
   }
 
-  /// The names of the value's optional properties that are nil.
-  private static func emptyProperties(of value: Value?) -> Set<String> {
-    guard let value else { return [] }
-    let empty: [Mirror.Child] = Mirror(reflecting: value).children.filter { property in
-      let mirror = Mirror(reflecting: property.value)
-      return mirror.displayStyle == .optional && mirror.children.isEmpty
-    }
-    return Set(empty.compactMap(\.label))
+  /// The paths of the optional properties that are nil, also those inside other structures.
+  private static func emptyProperties(of value: Any) -> Set<String> {
+    let mirror = Mirror(reflecting: value)
+    if mirror.displayStyle == .optional, mirror.children.isEmpty { return [""] }
+    guard mirror.displayStyle == .optional || mirror.displayStyle == .struct else { return [] }
+    return Set(
+      mirror.children.flatMap { child in emptyProperties(of: child.value).map { "\(child.label ?? "").\($0)" } })
   }
 
   /// Gives the session a new id, which is sent with the response. Call this after a change in place that grants rights,

@@ -152,7 +152,8 @@ final class ServerRun: @unchecked Sendable {
     } catch {
       fail("\(error)")
     }
-    say(.notice, role, "Web console: " + site.link(to: "http://\(address.bracketed)/"))
+    // At every log level, since the link's token may be the only way in.
+    log.log(.notice, role, "Web console: " + site.link(to: "http://\(address.bracketed)/"))
   }
 
   /// The file given on the command line, absolute.

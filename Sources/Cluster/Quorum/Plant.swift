@@ -49,7 +49,7 @@ package enum Plant: UInt64, CaseIterable, Sendable {
   case choosesUntrusted
   /// Claims that the leader has stood down, although it has not said so.
   case claimsRelease
-  /// Commits are counted by the founders, whatever changes of them the log holds.
+  /// Counts commits by the founding members, and ignores later changes of the members.
   case countsByOldMembership
   /// A member that has cut its damaged log is as trusted as before.
   case trustsRepaired
@@ -58,7 +58,7 @@ package enum Plant: UInt64, CaseIterable, Sendable {
   /// A deposed leader cuts its log at its checkpoint, although more is committed.
   case cutsCommitted
 
-  // Those from here on need instances that come and go, or a scenario.
+  // The following bugs need instances that come and go, or a scenario.
 
   /// Any `tern-size` instances found a cluster, however many others discovery names.
   case foundsInMinority

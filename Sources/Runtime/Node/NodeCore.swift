@@ -200,7 +200,7 @@ package final class NodeCore {
     }
     let session = engine.openSession(address: address, localAddress: localAddress)
     session.isUnixSocket = isUnixSocket
-    if engine.access.doorkeeper != nil, !isLoopback, !isUnixSocket { session.gates.insert(.stranger) }
+    if engine.access.remotePolicy != nil, !isLoopback, !isUnixSocket { session.gates.insert(.remote) }
     // A watched replica answers its clients as Redis does, so none of their commands waits for the leader.
     if quorum != nil, !isWatchedMember { session.deferral = Deferral() }
     if let certificate { logIn(session, with: certificate) }

@@ -29,8 +29,22 @@ package struct ConfigurationError: Error, Equatable, Sendable, CustomStringConve
 
     package init(number: Int, text: [UInt8], includedFrom: String? = nil) {
       self.number = number
-      self.text = text
+      self.text = Self.withoutPassword(text)
       self.includedFrom = includedFrom
+    }
+
+    /// The error goes to a log, so the line is cut where a password begins.
+    private static func withoutPassword(_ text: [UInt8]) -> [UInt8] {
+      let words: [ArraySlice<UInt8>] = text.split { $0 == UInt8(ascii: " ") || $0 == UInt8(ascii: "\t") }
+      let names: [String] = words.map { Directive.lowercased($0.drop { $0 == UInt8(ascii: "\"") }) }
+      let position: Int? =
+        switch names.first ?? "" {
+        case "user": names.firstIndex { $0.hasPrefix(">") || $0.hasPrefix("'>") }
+        case "sentinel": names.firstIndex { $0.hasPrefix("auth-pass") || $0.hasPrefix("sentinel-pass") }.map { $0 + 1 }
+        case let name: Directive.passwordNames.contains(name) ? 1 : nil
+        }
+      guard let position, position < words.count else { return text }
+      return text[..<words[position].startIndex] + Array("(redacted)".utf8)
     }
   }
 

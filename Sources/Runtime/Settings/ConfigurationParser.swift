@@ -193,7 +193,7 @@ package struct ConfigurationParser {
     let (from, to) = (Directive.lowercased(old), Directive.lowercased(new))
     guard exists(from, old) else { throw .reason("No such command in rename-command") }
     guard !PasswordMistake.isInTypographicQuotes(String(decoding: new, as: UTF8.self)) else {
-      throw .reason("the new name stands in typographic quotes. Use straight quotes")
+      throw .reason("the new name is enclosed in typographic quotes (“ ”). Use straight quotes")
     }
     removedCommands.insert(from)
     addedCommands.remove(from)
@@ -211,9 +211,6 @@ package struct ConfigurationParser {
   /// A line of the main file replaces a user of a file that it has included before: that is how CONFIG REWRITE saves a
   /// change.
   private mutating func addUser(_ arguments: [[UInt8]], in file: String) throws(LineError) {
-    guard !arguments.contains([UInt8(ascii: ">")]) else {
-      throw .reason("the password after '>' is empty. A user without a password needs the rule 'nopass'")
-    }
     let earlier: String? = userFiles.updateValue(file, forKey: arguments.first ?? [])
     guard earlier == nil || file.isEmpty && earlier != file else {
       let shown = String(decoding: arguments.first ?? [], as: UTF8.self)

@@ -81,8 +81,9 @@ extension Configuration {
 
   /// The members of a directory that release 0.7 has made for a fixed list, which only the configuration contained.
   ///
-  /// A part of that list could elect a leader that lacks writes. So this is empty unless a stated `tern-size` confirms
-  /// the number of entries. The two differ by one if the list had an even length.
+  /// If `tern-join` omitted former members, the listed ones would be the only voters, and could elect a leader that
+  /// lacks acknowledged writes. So this is empty unless a stated `tern-size` confirms the number of entries. The two
+  /// differ by one if the list had an even length.
   package var formerMembers: [MemberName] {
     let names: [MemberName] = membership.join.addresses(port: announcedPort).map(\.bracketed)
     let isList: Bool = Set(names).count == names.count && names.count <= MemberNames.countMax
@@ -117,7 +118,9 @@ extension Configuration {
     guard isMember else {
       if !membership.votes { return ("tern-votes", "only an instance with 'tern-join' can do without a vote") }
       guard ternDurability == .quorum else { return nil }
-      return ("tern-durability", "'quorum' needs 'tern-join'. Under Tern's sentinels, leave the line out")
+      return (
+        "tern-durability", "'quorum' needs 'tern-join'. With sentinels, delete this line: they form a quorum anyway"
+      )
     }
     if membership.size.isMultiple(of: 2) {
       return ("tern-size", "must be odd: \(membership.size) voters survive no more than one fewer")

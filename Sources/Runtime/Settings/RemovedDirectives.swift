@@ -12,21 +12,22 @@ package enum RemovedDirectives {
             tern-join \(members.joined(separator: " "))
             tern-size \(size(forListOf: members.count))
 
-        Delete any line with tern-durability, tern-copies or tern-elections. \(otherWays)
+        Delete any line with tern-durability, tern-copies or tern-elections. \(migrationHint)
         """
     case "tern-copies":
-      return "tern-copies was removed: more than half of the voters store each write. Delete this line"
+      return "tern-copies was removed: more than half of the voters store each write. \(guideHint). Delete this line"
     case "tern-elections":
-      return "tern-elections was removed: with tern-join, the members elect their leader. Delete this line"
+      return "tern-elections was removed: the members elect their leader. \(guideHint). Delete this line"
     default: return nil
     }
   }
 
-  /// The number of voters for a former list. It must be odd, and one voter would not protect a list of two.
+  /// The number of voters for a former list. It must be odd. Two members get 3, because 1 would keep only one copy.
   package static func size(forListOf count: Int) -> Int {
     count == 2 ? 3 : min(29, count.isMultiple(of: 2) ? count - 1 : count)
   }
 
-  package static let otherWays: String =
-    "For two members, or members without a quorum, read 'Leave a fixed list' in the documentation first"
+  private static let guideHint: String = "Before you restart any member, read 'Leave a fixed list' in the documentation"
+  package static let migrationHint: String =
+    "\(guideHint). If the cluster already finds its members by a join setting, only delete the list"
 }

@@ -46,23 +46,23 @@ package struct TLSSettings: Equatable, Sendable {
   /// The primary and sentinels count as members.
   package func nameRule(forMember isMember: Bool) -> TLSNameRule {
     switch nameCheck {
-    case .yes: .strict
-    case .no: .any
+    case .yes: .alwaysChecked
+    case .no: .unchecked
     // A public authority's signature says nothing about membership.
-    case .auto: !isMember || trustsSystem ? .strict : .listed
+    case .auto: !isMember || trustsSystem ? .alwaysChecked : .checkedIfListed
     }
   }
 }
 
 /// Which servers' certificates must be for the host that was dialled.
 package enum TLSNameRule: Sendable {
-  /// None: the authority's signature is enough, as in Redis.
-  case any
-  /// Those that list host names or addresses, unless this node's own certificate lists the same. One certificate for a
-  /// whole group then works at any address.
-  case listed
-  /// All.
-  case strict
+  /// No certificate is checked for a name. The authority's signature is enough, as in Redis.
+  case unchecked
+  /// A certificate is checked if it lists host names or addresses. It also passes if it shares one with this node's own
+  /// certificate, so that one certificate for a whole group works at any address.
+  case checkedIfListed
+  /// Every certificate is checked.
+  case alwaysChecked
 }
 
 /// `tern-tls-check-names`

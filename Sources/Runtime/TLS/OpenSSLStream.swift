@@ -74,10 +74,17 @@ final class OpenSSLStream: SecureStream {
   private func certificateProblem() -> String? {
     // OpenSSL verifies nothing when it resumes a session.
     if openSSL.SSL_session_reused(ssl) == 1, peer?.hasExpired == true { return "certificate has expired" }
-    guard let server, server.rule != .any else { return nil }
+    guard let server, server.rule != .unchecked else { return nil }
     if let peer, server.acceptedNames.contains(where: peer.isFor) { return nil }
-    if server.rule == .listed, let hosts = peer?.listedHosts, hosts.isEmpty || hosts == ownHosts { return nil }
+    if server.rule == .checkedIfListed, let hosts = peer?.listedHosts, isOfOwnGroup(hosts) { return nil }
     return "the certificate is not for \(server.acceptedNames.joined(separator: " or ")) (see 'tern-tls-check-names')"
+  }
+
+  /// Whether a certificate with these `listedHosts` may be shown at any address of this node's group.
+  private func isOfOwnGroup(_ hosts: Set<[UInt8]>) -> Bool {
+    // The certificates of unrelated services often list the loopback addresses, too.
+    let loopback: Set<[UInt8]> = [Array("localhost".utf8), [127, 0, 0, 1], Array(repeating: 0, count: 15) + [1]]
+    return hosts.isEmpty || hosts == ownHosts || !hosts.subtracting(loopback).isDisjoint(with: ownHosts)
   }
 
   private func reason() -> String {

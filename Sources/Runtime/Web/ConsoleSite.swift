@@ -64,8 +64,9 @@ package final class ConsoleSite: Sendable {
     try? await group.shutdownGracefully()
   }
 
-  /// Writes a notice to the node's log.
-  package func log(_ text: String) { host.log(.notice, text) }
+  /// Logs the link for the owner of the process. Viewers, who may have fewer rights than its token gives, see no such
+  /// line.
+  package func log(link: String) { host.logPrivately("Web console: \(link)") }
 
   var isSentinel: Bool { host.isSentinel }
   var ownAddress: String { feed.ownAddress }

@@ -20,7 +20,7 @@ extension Engine {
     if session.gates.contains(.unauthenticated), !flags.contains(.noAuth) {
       return CommandError("NOAUTH Authentication required.")
     }
-    if session.gates.contains(.stranger), let refusal = access.doorkeeper?.refusal(of: call) { return refusal }
+    if session.isUnverifiedRemote, let refusal = access.remotePolicy?.refusal(of: call) { return refusal }
     let isDenied = session.gates.contains(.inMulti) && flags.contains(.noMulti)
     if isDenied { return CommandError("ERR Command not allowed inside a transaction") }
     if let refusal = accessRefusal(call) ?? UserRouting(engine: self).refusal(call) { return refusal }

@@ -72,7 +72,7 @@ enum DirectiveDocument {
     "tern-join": ("Names or addresses by which the instances find each other", "Clusters"),
     "tern-keep-seat": ("When most voters stop, the cluster waits for them to return with their data", "Deploying"),
     "tern-lease": ("Milliseconds of the leader's lease, during which no election can begin", "Durability"),
-    "tern-read-leases": ("With `tern-join`, followers read the latest data without asking the leader", "Durability"),
+    "tern-read-leases": ("With a quorum, followers read the latest data without asking the leader", "Durability"),
     "tern-member": ("The `host:port` at which the other members reach this one", "Deploying"),
     "tern-quorum-timeout": ("Milliseconds that a client waits for a quorum or a leader", "Clients"),
     "tern-record-rules": ("Refuses clients' commands that would break a unique index or a reference", "LookingInside"),

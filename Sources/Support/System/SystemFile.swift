@@ -91,9 +91,13 @@ package enum SystemFile {
     try texts { tern_real_path(path, $0, $1) }.joined()
   }
 
-  /// - Parameter filePermissions: those of the files in it. Whoever may read these may also enter the directory.
+  /// Whoever may read the files may also enter their directory.
+  package static func directoryPermissions(forFiles permissions: UInt32) -> UInt32 {
+    permissions | (permissions & 0o444) >> 2
+  }
+
   package static func createDirectory(_ path: String, filePermissions: UInt32 = ownerOnly) throws(SystemError) {
-    try checked(tern_make_directory(path, filePermissions | (filePermissions & 0o444) >> 2))
+    try checked(tern_make_directory(path, directoryPermissions(forFiles: filePermissions)))
   }
 
   package static func syncDirectory(_ path: String) throws(SystemError) { try checked(tern_sync_directory(path)) }

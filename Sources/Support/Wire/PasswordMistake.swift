@@ -37,8 +37,8 @@ package enum PasswordMistake: Equatable, Sendable, CustomStringConvertible {
   /// Does not contain the password.
   package var description: String {
     switch self {
-    case .variable: "the password is a variable that nothing has expanded. Give the password itself"
-    case .typographicQuotes: "the password stands in typographic quotes. Use straight quotes, or none"
+    case .variable: "the password looks like an unexpanded variable, such as ${NAME}. Write the password itself"
+    case .typographicQuotes: "the password is enclosed in typographic quotes (“ ”). Use straight quotes, or none"
     }
   }
 }

@@ -135,7 +135,7 @@ extension Node.Configuration.Cluster {
     own = values.text(.own)
     sentinelPort = try values.port(.sentinelPort)
     zone = values.text(.zone)
-    size = try values.number(.size) ?? size
+    givenSize = try values.number(.size)
     replaceAfter = try values.duration(.replaceAfter) ?? replaceAfter
     let answers: KeyValuePairs<String, Bool> = ["yes": true, "no": false, "true": true, "false": false]
     votes = try values.choice(.votes, answers) ?? votes
@@ -146,7 +146,10 @@ extension Node.Configuration.Cluster {
   }
 
   private static func refuseFixedList(in values: inout SettingValues) throws(TernError) {
-    guard let members: [String] = values.list(.members) else { return }
+    guard let members: [String] = values.list(.members) else {
+      guard values.text(.durability) != nil else { return }
+      throw values.error(.durability, "was removed: a cluster always has a quorum. Delete it")
+    }
     guard !members.isEmpty else { throw values.error(.members, "was removed. Delete it") }
     let advice: String =
       """
@@ -155,7 +158,7 @@ extension Node.Configuration.Cluster {
           \(values.source.name(of: .join))=\(members.joined(separator: ","))
           \(values.source.name(of: .size))=\(RemovedDirectives.size(forListOf: members.count))
 
-      \(RemovedDirectives.otherWays)
+      \(RemovedDirectives.migrationHint)
       """
     throw values.error(.members, advice)
   }

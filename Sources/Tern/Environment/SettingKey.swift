@@ -9,8 +9,9 @@ package enum SettingKey: String, CaseIterable {
   case authority = "tls.authority"
   case clientCertificates = "tls.clientCertificates"
   case join = "cluster.join"
-  /// It was removed, and is read only to say what replaces it.
+  /// These two were removed, and are read only to say what replaces them.
   case members = "cluster.members"
+  case durability = "cluster.durability"
   case size = "cluster.size"
   case votes = "cluster.votes"
   case zone = "cluster.zone"

@@ -22,6 +22,20 @@ import Testing
     #expect(world.cores[0].groups[0].replicas.allSatisfy { $0.address.ip != "10.0.9.9" })
   }
 
+  @Test func `a hello about one group cannot move the sentinels of a group with another password`() throws {
+    var world = SentinelWorld(extra: ["auth-pass mymaster canary", "monitor cache 10.0.1.9 6379 2"])
+    world.run(milliseconds: 12_000)
+    let peer = try #require(world.cores[0].groups[0].sentinels.first)
+    for host in [peer.address.ip, "10.0.9.9"] {
+      _ = world.ask(0, "PUBLISH", HelloMessage.channel, "\(host),26379,\(peer.name),0,cache,10.0.1.9,6379,0")
+    }
+    let groups = world.cores[0].groups
+    let moved = try #require(groups[1].sentinels.first { $0.name == peer.name })
+    #expect(moved.address.ip == "10.0.9.9")
+    #expect(groups[0].sentinels.first { $0.name == peer.name }?.address.ip == peer.address.ip)
+    #expect(moved.link != peer.link)
+  }
+
   @Test mutating func `a known node that reports the role becomes the primary at once`() {
     world.nodes[SentinelWorld.redisHost(1)]?.primary = nil
     announce(primary: SentinelWorld.redisHost(1))

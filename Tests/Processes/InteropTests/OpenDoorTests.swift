@@ -128,6 +128,10 @@ final class OpenDoorTests {
     let hello = "\(there),9,\(String(repeating: "e", count: 40)),99,shop,\(there),9,99"
     _ = try ask("PUBLISH __sentinel__:hello \(hello)", port: 26379)
     #expect(try !ask("SENTINEL SENTINELS shop", port: 26379).contains("eeee"))
+    _ = try ask("ACL SETUSER reader on '>other' +@connection", port: 26379, isLocal: true)
+    let commands = directory.file("commands")
+    try "AUTH reader other\nRESET\nSENTINEL REMOVE shop\n".write(toFile: commands, atomically: true, encoding: .utf8)
+    #expect(try ask("< \(commands)", port: 26379).contains("NOAUTH From another machine"))
     #expect(try ask("-3 -a canary SENTINEL SET shop parallel-syncs 2", port: 26379).contains("OK"))
 
     #expect(try ask("SENTINEL REMOVE other", port: 26379, isLocal: true).contains("OK"))

@@ -17,6 +17,12 @@ import Testing
     #expect(try await server.connect().send("CONFIG", "GET", "masterauth").elements?.last?.text == "canary")
   }
 
+  @Test(arguments: [">", ">${PASSWORD}"])
+  func `a user gets no password from an unset variable`(rule: String) async throws {
+    let server = try await ServerProcess.start(.tern)
+    #expect(try await server.connect().send("ACL", "SETUSER", "app", "on", rule).isError)
+  }
+
   @Test func `an application's user cannot announce a sentinel`() async throws {
     let server = try await ServerProcess.start(
       .tern, configuration: ["user app on >a &* +@all -@admin -@dangerous", "user watcher on >b &* +publish +slaveof"])

@@ -83,6 +83,7 @@ import Testing
     ["TERN_CLUSTER_JOIN": "a", "TERN_CLUSTER_FORWARD": "maybe"],
     ["TERN_CLUSTER_JOIN": "a", "TERN_CLUSTER_SIZE": "many"],
     ["TERN_CLUSTER_JOIN": "a:1", "TERN_CLUSTER_MEMBERS": "a:1"],
+    ["TERN_CLUSTER_JOIN": "a:1", "TERN_CLUSTER_DURABILITY": "async"],
     ["TERN_CLUSTER_JOIN": "a:1", "TERN_CLUSTER_QUORUM": ""],
   ])
   func `a value that means nothing is an error`(environment: [String: String]) {

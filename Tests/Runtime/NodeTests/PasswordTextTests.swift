@@ -14,13 +14,18 @@ import Testing
   }
 
   @Test(arguments: [
-    ("requirepass ${REDIS_PASSWORD}", "nothing has expanded"), ("masterauth $(PASSWORD)", "nothing has expanded"),
-    ("requirepass \"${PASSWORD:-secret}\"", "nothing has expanded"), ("requirepass “secret”", "typographic"),
-    ("rename-command FLUSHALL “”", "typographic"), ("user app on > +@all", "empty"),
+    ("requirepass ${REDIS_PASSWORD}", "unexpanded"), ("masterauth $(PASSWORD)", "unexpanded"),
+    ("requirepass \"${PASSWORD:-secret}\"", "unexpanded"), ("requirepass “secret”", "typographic"),
+    ("rename-command FLUSHALL “”", "typographic"),
     ("appendonly yes  # keep a log", "a comment"),
   ])
   func `a line that cannot be meant as it stands is refused with its cause`(line: String, cause: String) {
     #expect(refusal(of: line)?.contains(cause) == true)
+  }
+
+  @Test(arguments: ["requirepass “canary”", "masterauth canary # prod", "user a >canary\nuser a on \">canary\""])
+  func `an error does not quote a password`(line: String) {
+    #expect(refusal(of: line)?.contains("canary") == false)
   }
 
   @Test(arguments: ["$ecret", "${}", "${a!b}", "a${B}", "“a", "#hash"])

@@ -73,7 +73,7 @@ final class LinkClient: @unchecked Sendable {
   /// - Parameter settings: nil: without TLS
   init(port: Int, _ settings: TLSSettings?) throws {
     let identity = try settings.map {
-      TLSClient(try OpenSSLLibrary().identity($0, serves: false, in: "/"), nameRule: .strict)
+      TLSClient(try OpenSSLLibrary().identity($0, serves: false, in: "/"), nameRule: .alwaysChecked)
     }
     let outcome = Outcome<String?>()
     reactor.execute { [self] in

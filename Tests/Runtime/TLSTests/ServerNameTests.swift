@@ -40,9 +40,9 @@ import Testing
     #expect(try step(to: "other.example.com", cluster: ["cache.example.com"]) != .finished)
   }
 
-  @Test func `a member's certificate must be for its address, unless it lists the same names as ours, or none`() throws
-  {
-    try certificates.make("printer", hosts: "DNS:printer.example.com,IP:127.0.0.2")
+  @Test func `a member's certificate must be for its address, unless it shares a name with ours, or has none`() throws {
+    try certificates.make("printer", hosts: "DNS:printer.example.com,IP:127.0.0.3,IP:::1")
+    try certificates.make("sibling", hosts: "DNS:cache.example.com,DNS:cache-2.example.com")
     try certificates.make("nameless", hosts: "URI:spiffe://example.com/node")
     func accepts(_ name: String, at host: String, _ change: (inout TLSSettings) -> Void = { _ in }) throws -> Bool {
       var client = settings
@@ -51,9 +51,9 @@ import Testing
       return try StreamPair(client: client, server: server, host: host, isMember: true).shakeHands().client == .finished
     }
     #expect(try !accepts("printer", at: "10.0.0.1"))
-    #expect(try accepts("printer", at: "127.0.0.2"))
+    #expect(try accepts("printer", at: "127.0.0.3"))
     #expect(try accepts("printer", at: "10.0.0.1") { $0.nameCheck = .no })
-    for name in ["server", "nameless"] {
+    for name in ["server", "sibling", "nameless"] {
       #expect(try accepts(name, at: "10.0.0.1"))
       #expect(try !accepts(name, at: "10.0.0.1") { $0.nameCheck = .yes })
       #expect(try !accepts(name, at: "10.0.0.1") { $0.trustsSystem = true })

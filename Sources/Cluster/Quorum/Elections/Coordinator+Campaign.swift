@@ -149,8 +149,8 @@ extension Coordinator {
   /// election would fail, or nil if it could succeed.
   func objection(to membership: QuorumMembership, among voters: [PeerStatus]) -> String? {
     guard !membership.names.isEmpty else {
-      return "no instance knows the members of these data. If they had a fixed list, name all its entries in "
-        + "tern-join, and their number in tern-size"
+      return "the data do not record the cluster's voters. If it used tern-members, name all those entries in "
+        + "tern-join. Set tern-size to their number, or to one less if that is even (3 for two)"
     }
     let choice: Ballot.Choice = choose(membership, favourite: nil) { name in
       guard let voter: PeerStatus = voters.first(where: { $0.state.name == name }) else {

@@ -59,7 +59,9 @@ extension MonitoredGroup {
   mutating func addSentinel(_ address: SentinelAddress, runID: String, _ context: inout SentinelContext) -> InstanceRef?
   {
     guard !sentinels.contains(where: { $0.runID == runID }), sentinels.count < Self.sentinelsMax else { return nil }
-    let link = context.links.share(sentinel: runID, with: name) ?? context.makeLink(for: name, sentinel: runID)
+    // Groups with different passwords share no link. Otherwise one group could direct another's login to any address.
+    let key = SharedLinkKey(runID: runID, password: settings.authPass)
+    let link = context.links.share(sentinel: key, with: name) ?? context.makeLink(for: name, sentinel: key)
     var sentinel = MonitoredInstance(
       id: InstanceID(rawValue: context.makeID()), role: .sentinel, name: runID, address: address, link: link,
       now: context.now)

@@ -115,8 +115,8 @@ extension MonitoredGroup {
   /// Publishes this sentinel's hello message about the group's primary through an instance.
   private func sendHello(_ ref: InstanceRef, _ context: inout SentinelContext) {
     guard let connection = context.links[link(of: ref)]?.commands, connection.isEstablished else { return }
-    // Other groups may have Redis's servers, on which any user can announce a sentinel to collect the password.
-    if isGuarded { Guardian.logIn(to: ref, of: self, &context) }
+    // On Redis's servers, any client can announce a false sentinel, which would then receive the password.
+    if isGuarded || primary.info.isTern { Guardian.logIn(to: ref, of: self, &context) }
     let own = context.settings
     let address = currentAddress
     let hello = HelloMessage(

@@ -3,6 +3,13 @@ struct LinkID: Hashable, Sendable {
   let rawValue: UInt64
 }
 
+/// Groups share the link to another sentinel if they agree on both of these.
+struct SharedLinkKey: Hashable, Sendable {
+  let runID: String
+  /// The group's `auth-pass` when it met that sentinel.
+  let password: [UInt8]?
+}
+
 /// An expected reply on a command connection.
 struct PendingReply: Hashable, Sendable {
   enum Purpose: Hashable, Sendable {
@@ -62,8 +69,8 @@ struct InstanceLink: Sendable {
 
   /// The names of the groups with an instance on this link, in the order in which they joined.
   var users: [String]
-  /// The run id of the sentinel at the other end; nil for a primary or a replica.
-  let sentinelID: String?
+  /// nil for a primary or a replica.
+  let sentinelID: SharedLinkKey?
   var commands: Connection?
   var subscription: Connection?
   var lastCommandsAttempt: Int64?
@@ -82,7 +89,7 @@ struct InstanceLink: Sendable {
   var keepsRecords: Bool = false
   var loss = LinkLoss()
 
-  init(user: String, sentinelID: String?, now: Int64) {
+  init(user: String, sentinelID: SharedLinkKey?, now: Int64) {
     users = [user]
     self.sentinelID = sentinelID
     activePing = now

@@ -11,9 +11,9 @@ struct LinkTable: Sendable {
   func owner(of connection: SentinelConnectionID) -> LinkID? { owners[connection] }
 
   /// The link that another group already has to this sentinel. `group` shares it from now on.
-  mutating func share(sentinel runID: String, with group: String) -> LinkID? {
+  mutating func share(sentinel key: SharedLinkKey, with group: String) -> LinkID? {
     // There is at most one, so the order of the table does not matter.
-    guard let id = links.first(where: { $0.value.sentinelID == runID })?.key else { return nil }
+    guard let id = links.first(where: { $0.value.sentinelID == key })?.key else { return nil }
     links[id]?.users.append(group)
     return id
   }
@@ -51,7 +51,7 @@ struct LinkTable: Sendable {
 
 extension SentinelContext {
   /// - Parameter sentinel: the run id if a sentinel is at the other end
-  mutating func makeLink(for group: String, sentinel: String? = nil) -> LinkID {
+  mutating func makeLink(for group: String, sentinel: SharedLinkKey? = nil) -> LinkID {
     let id = LinkID(rawValue: makeID())
     links[id] = InstanceLink(user: group, sentinelID: sentinel, now: now)
     return id

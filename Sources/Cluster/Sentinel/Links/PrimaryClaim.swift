@@ -25,11 +25,11 @@ struct PrimaryClaim: Sendable {
     if !Self.settle(ofReplica: index, in: &group, &context) { group.replicas[index].info.isWanted = true }
   }
 
-  /// Switches to the replica if it reports the role that a recent claim has given it. Returns whether it has.
+  /// Switches to the replica if it reports the role that a recent claim has given it. Returns true after a switch.
   static func settle(ofReplica index: Int, in group: inout MonitoredGroup, _ context: inout SentinelContext) -> Bool {
     let replica: MonitoredInstance = group.replicas[index]
     guard let claim: PrimaryClaim = replica.info.claim, replica.info.role == .primary else { return false }
-    // A true claim is repeated. A false one must not take effect at some later promotion.
+    // Claims expire, so that a forged one cannot take effect at a later promotion. Real sentinels repeat theirs.
     let isRecent: Bool = context.now - claim.heardAt <= context.timing.publishPeriod * 2
     guard isRecent, claim.hello.configEpoch > group.configEpoch, let sender: InstanceRef = group.ref(of: claim.sender)
     else { return false }

@@ -47,7 +47,9 @@ extension SentinelCore {
       // Another sentinel now uses that address. If both counted as voters, the old one's vote would always be missing.
       let obsolete = groups[g].sentinels[s].runID ?? ""
       if !SentinelSeed.isSeed(obsolete) { groups[g].event(.notice, "+sentinel-invalid-addr", .sentinel(s), &context) }
-      for other in groups.indices { _ = groups[other].removeSentinel(runID: obsolete, &context) }
+      for other in indicesOfGroups(sharingPasswordWith: g) {
+        _ = groups[other].removeSentinel(runID: obsolete, &context)
+      }
     }
     guard let ref = groups[g].addSentinel(address, runID: hello.runID, &context) else { return nil }
     if hasMoved {
@@ -59,10 +61,15 @@ extension SentinelCore {
     return ref
   }
 
+  /// The groups that a hello about group `g` may change. Its sender need not know the password of any other.
+  private func indicesOfGroups(sharingPasswordWith g: Int) -> [Int] {
+    groups.indices.filter { groups[$0].settings.authPass == groups[g].settings.authPass }
+  }
+
   /// Updates the same sentinel in other groups.
   private mutating func updateAddressElsewhere(of runID: String, to address: SentinelAddress, _ g: Int) {
     var updated = 0
-    for other in groups.indices where other != g {
+    for other in indicesOfGroups(sharingPasswordWith: g) where other != g {
       guard let s = groups[other].sentinels.firstIndex(where: { $0.runID == runID }) else { continue }
       context.closeConnections(of: groups[other].sentinels[s].link)
       groups[other].sentinels[s].address = address

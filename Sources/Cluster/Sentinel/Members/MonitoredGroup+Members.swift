@@ -71,11 +71,12 @@ extension MonitoredGroup {
       return
     }
     replicas[r].member.stuckSince = nil
-    // A sentinel that was behind may have given it the right epoch with the former primary's address.
+    // An outdated sentinel may have sent this replica the current epoch with the former primary's address.
     let source: ReplicationInfo = replicas[r].replication
     let isOtherHost: Bool = source.primaryHost.flatMap { context.isHost($0, of: primary.address) } == false
-    let isMisled: Bool = isGuarded && !source.isLinkUp && (isOtherHost || source.primaryPort != primary.address.port)
-    if quorum.state == .follower, quorum.epoch == leader.epoch, !isMisled { return }
+    let followsWrongAddress: Bool =
+      isGuarded && !source.isLinkUp && (isOtherHost || source.primaryPort != primary.address.port)
+    if quorum.state == .follower, quorum.epoch == leader.epoch, !followsWrongAddress { return }
     if let latest = replicas[r].member.lastFollowSent, context.now - latest < SentinelTiming.followPeriod { return }
     guard sendFollow(primary.address, to: .replica(r), epoch: max(leader.epoch, quorum.promise), &context) else {
       return

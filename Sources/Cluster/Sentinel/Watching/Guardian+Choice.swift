@@ -19,7 +19,7 @@ extension Guardian {
   /// - Parameter recollection: nil before this sentinel has asked the others, whose records are then assumed to equal
   ///   its own
   func guardedObjection(_ recollection: Recollection?, _ context: SentinelContext) -> String? {
-    // INFO does not say who has led, so this check would cover for the planted bug.
+    // INFO does not say who has led, so this check would hide the planted bug from the simulator.
     if context.plants.has(.anyPrimarySuffices) { return nil }
     let expected: [TwoCopyElection.Candidate] = group.nodes.compactMap { ref in
       guard let report: QuorumReport = watchedReport(of: ref), group.canAnswer(ref, context) else { return nil }

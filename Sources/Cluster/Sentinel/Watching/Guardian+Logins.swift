@@ -1,20 +1,20 @@
 import TernWire
 
 /// What a client of a sentinel must know to change one of its groups.
-package struct GroupEntry: Sendable {
+package struct GroupCredentials: Sendable {
   package let name: String
   /// `sentinel auth-pass`
   package let password: [UInt8]?
   /// The group's nodes serve other machines without a password. Its sentinels then have none to show each other.
-  package let isOpen: Bool
+  package let trustsAnySentinel: Bool
 }
 
 extension SentinelCore {
-  package var groupEntries: [GroupEntry] {
+  package var groupCredentials: [GroupCredentials] {
     groups.map { group in
       let isLocal: Bool = group.primary.address.ip.hasPrefix("127.") || group.primary.address.ip == "::1"
       let password: [UInt8]? = group.settings.authPass
-      return GroupEntry(name: group.name, password: password, isOpen: password == nil && !isLocal)
+      return GroupCredentials(name: group.name, password: password, trustsAnySentinel: password == nil && !isLocal)
     }
   }
 }

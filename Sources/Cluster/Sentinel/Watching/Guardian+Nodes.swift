@@ -46,7 +46,7 @@ extension Guardian {
   /// The primary has no quorum. If it has left it on purpose, or was promoted by Redis's rules, those apply from now
   /// on. Otherwise it has lost its directory, and must be replaced.
   private mutating func noteEndOfQuorum(_ report: InfoReport, _ context: inout SentinelContext) {
-    // A former primary may have left as a replica, while its group goes on under a primary that is news here.
+    // The supposed primary may be a replica by now. Its departure then does not end the group's quorum.
     guard group.isGuarded, report.role == .primary else { return }
     let leftEpoch: UInt64 = report.offer?.leftEpoch ?? 0
     // A fence may have raised this sentinel's epochs without reaching the primary.
@@ -75,7 +75,7 @@ extension Guardian {
     }
   }
 
-  /// The supposed primary may follow a leader that is in no list, as after it has left the quorum and joined again.
+  /// The supposed primary may follow a leader that this sentinel has not discovered.
   private mutating func meetLeader(followedBy report: InfoReport, _ context: inout SentinelContext) {
     guard watchedReport(of: .primary)?.state == .follower, report.primaryLink.isUp == true,
       let host: String = report.primaryLink.host, let port: Int = report.primaryLink.port

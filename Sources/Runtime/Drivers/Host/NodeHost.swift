@@ -217,6 +217,9 @@ package final class NodeHost: @unchecked Sendable {
 
   var logRole: LogLine.Role { options.fixedRole ?? (limits.isReplica ? .replica : .primary) }
 
+  /// Writes a notice whatever `loglevel` is, and does not pass it to the console's viewers.
+  package func logPrivately(_ text: String) { options.log.log(.notice, logRole, text) }
+
   package func log(_ level: LogLevel, _ text: String) {
     guard level >= limits.logLevel else { return }
     let repeats: RepeatedLines? = limits.logLevel >= .notice ? companions.repeatedLines : nil

@@ -29,7 +29,7 @@ final class LinkSocket: StreamSocket, @unchecked Sendable {
     case .unavailable:
       reply.withUnsafeBytes { onBytes?($0) }
       self.end(nil)
-    case .stranger: self.end(probe.failure)
+    case .wrongService: self.end(probe.failure)
     }
   }
 

@@ -12,9 +12,9 @@ package enum PeerProbe: Sendable {
 
   enum Verdict: Equatable {
     case accepted
-    /// The server serves nobody now, or not this machine. The connection's owner knows these errors.
+    /// The server is full, or in protected mode. Its reply is passed to the connection's owner, which handles it.
     case unavailable
-    case stranger
+    case wrongService
   }
 
   static let replyBytesMax: Int = 4096
@@ -30,13 +30,13 @@ package enum PeerProbe: Sendable {
       if line == "+TERN" || line.hasPrefix("-ERR unknown subcommand") && line.hasSuffix("Try TERN HELP.") {
         return .accepted
       }
-      return line.hasPrefix("-ERR max number") ? .unavailable : .stranger
+      return line.hasPrefix("-ERR max number") ? .unavailable : .wrongService
     case .redis:
-      return line == "+PONG" || line.hasPrefix("-") ? .accepted : .stranger
+      return line == "+PONG" || line.hasPrefix("-") ? .accepted : .wrongService
     }
   }
 
-  /// The reason for ending the connection to a stranger.
+  /// The reason for ending the connection to another service.
   var failure: SystemError {
     SystemError("it does not answer as \(self == .tern ? "Tern" : "a Redis server"), so it gets no password")
   }

@@ -23,9 +23,10 @@ package struct TLSClient: Sendable {
     // Neither SNI nor a certificate has the final dot of an absolute name.
     let names: [String] = hosts.map { $0.hasSuffix(".") ? String($0.dropLast()) : $0 }
     // A program on the same machine, such as a probe, dials an address that no certificate needs to list.
-    let isExempt: Bool = nameRule == .listed && isTool && Loopback.contains(host)
+    let isExempt: Bool = nameRule == .checkedIfListed && isTool && Loopback.contains(host)
     return identity.connect(
-      to: TLSServer(name: names.first { !Self.isAddress($0) }, acceptedNames: names, rule: isExempt ? .any : nameRule))
+      to: TLSServer(
+        name: names.first { !Self.isAddress($0) }, acceptedNames: names, rule: isExempt ? .unchecked : nameRule))
   }
 
   private static func isAddress(_ host: String) -> Bool { SocketAddress.numeric(host, port: 0) != nil }

@@ -71,7 +71,7 @@ final class ClusterMember: @unchecked Sendable {
   func announce(_ view: GroupView) {
     guard !isOver else { return }
     sentinel.laterEvent { [name = settings.name, sentinel] in
-      sentinel.memberAddresses = view.nodes
+      sentinel.memberAddresses = view.nodes + view.sentinels
       $0.adopt(view, ofMaster: name, now: $1)
     }
   }

@@ -13,11 +13,11 @@ enum SentinelCommands {
 
   static let forward: CommandSpec.Handler = { call throws(CommandError) in NodeCore.forward(call) }
 
-  /// A stranger's hello message is dropped without an error, which would make redis-sentinel repeat it ten times a
-  /// second. The same message arrives through the group's nodes.
+  /// Drops the hello message of a client that lacks the group's password. The reply is a success, because
+  /// redis-sentinel would retry ten times a second after an error. It also publishes on the group's nodes.
   private static func takeHello(_ call: Call) throws(CommandError) {
-    if let door = call.engine.access.doorkeeper as? SentinelDoor, let hello = HelloMessage(call.bytes(2)),
-      !door.trusts(call.session, asSentinelOf: hello.group)
+    if let policy = call.engine.access.remotePolicy as? SentinelAccessPolicy, let hello = HelloMessage(call.bytes(2)),
+      !policy.trusts(call.session, asSentinelOf: hello.group)
     {
       return call.reply.integer(1)
     }

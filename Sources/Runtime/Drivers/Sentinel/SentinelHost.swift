@@ -24,7 +24,7 @@ package final class SentinelHost: @unchecked Sendable {
   private var isPerforming = false
   private enum Phase { case new, monitoring, stopped }
   private var phase: Phase = .new
-  /// In a member of a cluster: the other members' addresses, at which nothing but Tern may get the password.
+  /// In a member of a cluster: the other members' nodes and sentinels. Only Tern may get the password there.
   var memberAddresses: [ServerAddress] = []
   private var isStopped: Bool { phase == .stopped }
   private var timer: ReactorTimer?
@@ -59,9 +59,10 @@ package final class SentinelHost: @unchecked Sendable {
     loop = node.mainLoop
     node.withCore { $0.engine.settings.serverMode = "sentinel" }
     // A member's sentinel has the users and the protected mode of its node.
-    if options.encryption.shared == nil, !configuration.protectedMode, !configuration.states("protected-mode") {
-      node.withCore { $0.engine.access.doorkeeper = SentinelDoor() }
-      updateDoor()
+    let isStandalone: Bool = options.encryption.shared == nil
+    if isStandalone, !configuration.protectedMode, !configuration.states("protected-mode") {
+      node.withCore { $0.engine.access.remotePolicy = SentinelAccessPolicy() }
+      updateAccessPolicy()
     }
     if state.keepsUsers { node.effects.onUsersChanged = { [unowned self] in event { $0.save(now: $1) } } }
     node.effects.onCommand = { [unowned self] sessionID, arguments in command(arguments, of: sessionID) }
@@ -167,13 +168,13 @@ package final class SentinelHost: @unchecked Sendable {
   }
 
   /// Call this when a group, its password or its primary may have changed.
-  private func updateDoor() {
-    let groups: [GroupEntry] = core.groupEntries
-    node.withCore { ($0.engine.access.doorkeeper as? SentinelDoor)?.groups = groups }
+  private func updateAccessPolicy() {
+    let groups: [GroupCredentials] = core.groupCredentials
+    node.withCore { ($0.engine.access.remotePolicy as? SentinelAccessPolicy)?.groups = groups }
   }
 
   private func persist(_ lines: [SentinelDirectiveLine]) {
-    updateDoor()
+    updateAccessPolicy()
     let users: [[[UInt8]]]? = state.keepsUsers ? node.withCore { $0.engine.access.allLines } : nil
     node.inBackground { [self] in
       let failure = state.write(lines, users: users) { node.log(.warning, $0) }
@@ -238,8 +239,8 @@ package final class SentinelHost: @unchecked Sendable {
     let own = core.informationSection()
     let now = node.clock.wallMilliseconds()
     node.withCore { core in
-      let isStranger: Bool = core.engine.sessions[sessionID]?.gates.contains(.stranger) == true
-      let login: String = isStranger ? SentinelCore.groupLoginLine + "\r\n" : ""
+      let needsLogin: Bool = core.engine.sessions[sessionID]?.isUnverifiedRemote == true
+      let login: String = needsLogin ? SentinelCore.groupLoginLine + "\r\n" : ""
       let texts = wanted.map { $0 == "sentinel" ? own + login : core.info(InfoSections([$0])) }
       core.completeHostWait(sessionID: sessionID, now: now) { $0.bulk(texts.joined(separator: "\r\n")) }
     }

@@ -10,7 +10,7 @@ extension NodeCore {
   /// One scan may have seen a sentinel in the middle of its first commands.
   private static let scansUntilDeparture: Int = 2
   private static let ticksUntilDeparture: Int = 50
-  private static let seatlessMilliseconds: Int64 = 1000
+  private static let departureDelayMilliseconds: Int64 = 1000
   private static let handoverMilliseconds: Int64 = 10_000
 
   // MARK: the primary
@@ -136,16 +136,18 @@ extension NodeCore {
   /// ends with the departure, so an election that still counted it would wait for ever.
   private func reviewOwnSeat() {
     guard let quorum, isWatchedMember, !configuration.mayFollowAsMember, isConnectedToPrimary, !holdsWatchedSeat else {
-      watch.seatless = nil
+      watch.pendingDeparture = nil
       return
     }
     // The removal may not be committed yet, and an entry that adds this node may still be on its way.
-    guard let seatless = watch.seatless, steadyTime - seatless.since > Self.seatlessMilliseconds else {
-      watch.seatless = (watch.seatless?.since ?? steadyTime, engine.log.endOffset)
+    guard let pendingDeparture = watch.pendingDeparture,
+      steadyTime - pendingDeparture.since > Self.departureDelayMilliseconds
+    else {
+      watch.pendingDeparture = (watch.pendingDeparture?.since ?? steadyTime, engine.log.endOffset)
       return
     }
-    guard quorum.point.settled > seatless.logEnd else { return }
-    watch.seatless = nil
+    guard quorum.point.settled > pendingDeparture.logEnd else { return }
+    watch.pendingDeparture = nil
     beginDeparture(.replica(reason: "its settings do not suit a member"))
   }
 

@@ -73,8 +73,8 @@ final class SentinelWatch: NodePart {
   var isFormerPrimary: Bool = false
   /// What this follower last told its leader about its seat, and on which link.
   var toldSeat: (link: Int, wantsSeat: Bool)?
-  /// Since when this follower has been ready to leave, and the end of its log a second later.
-  var seatless: (since: Int64, logEnd: Int64)?
+  /// When this follower first saw that it is not a member, and the offset that must be committed before it leaves.
+  var pendingDeparture: (since: Int64, logEnd: Int64)?
   /// The member that the command FAILOVER has asked for, if any, and the steady time at which the request ends.
   var handover: (successor: MemberName?, until: Int64)?
 

@@ -16,7 +16,7 @@ package final class AccessControl {
   /// Only in a `tern-join` cluster.
   @exclusivity(unchecked) package var authority: (any UserAuthority)?
   /// Only on a sentinel.
-  @exclusivity(unchecked) package var doorkeeper: (any Doorkeeper)?
+  @exclusivity(unchecked) package var remotePolicy: (any RemoteAccessPolicy)?
 
   package enum FileCommand: Sendable {
     case save, load

@@ -2,7 +2,7 @@
 package enum AccessRuleError: Error, Equatable {
   case syntax, unknownCommand, firstArgumentOfSubcommand
   case patternAfterAllKeys, patternAfterAllChannels
-  case noSuchPassword, malformedHash
+  case noSuchPassword, malformedHash, emptyPassword
   case mistakenPassword(PasswordMistake)
 
   package var text: String {
@@ -21,6 +21,7 @@ package enum AccessRuleError: Error, Equatable {
       Try 'resetchannels' to start with an empty list of channels
       """
     case .noSuchPassword: "The password you are trying to remove from the user does not exist"
+    case .emptyPassword: "the password after '>' is empty. A user without a password needs the rule 'nopass'"
     case .mistakenPassword(let mistake): mistake.description
     case .malformedHash:
       "The password hash must be exactly 64 characters and contain only lowercase hexadecimal characters"

@@ -86,7 +86,7 @@ extension Engine {
   func logIn(_ call: Call, user name: [UInt8], password: [UInt8]) throws(CommandError) {
     // Refusing an unknown name takes as long as refusing a wrong password.
     let hash = PasswordHash.of(password)
-    let isAdmitted: Bool = access.doorkeeper?.admit(call.session, passwordHash: hash) == true
+    let isAdmitted: Bool = access.remotePolicy?.admit(call.session, passwordHash: hash) == true
     guard let user = access.users[name], user.accepts(hash: hash) else {
       if isAdmitted { return }
       statistics.refusals[.auth, default: 0] += 1
@@ -102,7 +102,6 @@ extension Engine {
     }
     call.session.user = user
     call.session.hasLoggedIn = true
-    if !user.rights.needsNoPassword { call.session.gates.remove(.stranger) }
     UserRouting(engine: self).noteLogin(of: call.session, hash: hash)
     updateAccess(of: call.session)
   }
@@ -114,7 +113,6 @@ extension Engine {
     else { return }
     session.user = user
     session.hasLoggedIn = true
-    session.gates.remove(.stranger)
     UserRouting(engine: self).noteLogin(of: session, hash: [])
     updateAccess(of: session)
   }

@@ -64,7 +64,7 @@ extension AccessControl {
     user.name == group.memberUser || ["tern|member", "psync", "client|force-records"].contains { allows(user, $0) }
   }
 
-  /// Such a user could redirect or copy the data anyway.
+  /// Whether the user may publish hello messages. These rights already let a user redirect or copy the data.
   func maySpeakAsSentinel(_ user: User) -> Bool {
     let rights: [String] = ["slaveof", "replicaof", "psync", "tern|member"]
     return !user.isRestricted || rights.contains { allows(user, $0) }

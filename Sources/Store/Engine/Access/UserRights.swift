@@ -75,6 +75,7 @@ package struct UserRights {
   /// The hash for `>password` and `<password`, or the text after `#` and `!`.
   private func hash(of rule: [UInt8]) throws(AccessRuleError) -> [UInt8] {
     let text = Array(rule.dropFirst())
+    if rule == [UInt8(ascii: ">")] { throw .emptyPassword }
     if rule[0] == UInt8(ascii: ">"), let mistake = PasswordMistake(text) { throw .mistakenPassword(mistake) }
     if rule[0] == UInt8(ascii: ">") || rule[0] == UInt8(ascii: "<") { return PasswordHash.of(text) }
     let isHash = text.count == 64 && text.allSatisfy { (48...57).contains($0) || (97...102).contains($0) }

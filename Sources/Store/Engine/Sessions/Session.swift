@@ -61,8 +61,8 @@ package final class Session {
     package static let hungUp: Self = Self(rawValue: 1 << 29)
     /// CLIENT FORCE-RECORDS is on: see `RecordChecks`.
     package static let forcesRecords: Self = Self(rawValue: 1 << 30)
-    /// It comes from another machine, and has not logged in as a user with a password: see `Doorkeeper`.
-    package static let stranger: Self = Self(rawValue: 1 << 31)
+    /// It comes from another machine, to a port with a `RemoteAccessPolicy`.
+    package static let remote: Self = Self(rawValue: 1 << 31)
     /// The commands of such sessions need `Tracking.beginSpecial`.
     static let special: Self = [.tracking, .noTouch, .signsWrites]
   }
@@ -116,7 +116,7 @@ package final class Session {
   /// By AUTH, or because no login was required when the client connected.
   var hasLoggedIn = false
   /// On a sentinel: the groups whose password the client has sent.
-  package var provenGroups: [String] = []
+  package var authenticatedGroups: [String] = []
   /// The hash of the password, if the member may have had outdated users at the login: see `UserRouting`.
   @exclusivity(unchecked) var unconfirmedLogin: [UInt8]?
   @exclusivity(unchecked) package var referral = ReplicaReferral()

@@ -25,10 +25,8 @@ extension Node.Configuration {
     if let own: String = cluster.own { lines.append("tern-member " + quoted([Self.withPort(own, port)])) }
     let entries: [String] = cluster.discovery.entries
     guard !entries.isEmpty else { throw TernError(.configuration, "discovery needs a name or an address") }
-    lines += [
-      "tern-join " + quoted(entries), "tern-size \(cluster.size)",
-      "tern-replace-after \(Self.milliseconds(cluster.replaceAfter))",
-    ]
+    lines += ["tern-join " + quoted(entries), "tern-replace-after \(Self.milliseconds(cluster.replaceAfter))"]
+    if let size: Int = cluster.givenSize { lines.append("tern-size \(size)") }
     if let zone = cluster.zone { lines.append("availability-zone " + quoted([zone])) }
     if !cluster.votes { lines.append("tern-votes no") }
     if !cluster.forwardsWrites { lines.append("tern-forward no") }

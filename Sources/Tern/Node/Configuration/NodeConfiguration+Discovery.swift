@@ -58,9 +58,10 @@ extension Node.Configuration.Cluster {
   ///
   /// - Parameters:
   ///   - host: the name to resolve, as `host` or `host:port`.
-  ///   - size: the number of voters: 1, 3, 5 and so on. The cluster is founded when that many instances are running.
+  ///   - size: the number of voters: 1, 3, 5 and so on, or nil for 3. The cluster is founded when that many
+  ///     instances are running.
   ///   - name: the name by which clients ask sentinels for the primary.
-  public static func discovering(_ host: String, size: Int = 3, name: String = "mymaster") -> Self {
+  public static func discovering(_ host: String, size: Int? = nil, name: String = "mymaster") -> Self {
     discovering(by: .names([host]), size: size, name: name)
   }
 
@@ -69,11 +70,14 @@ extension Node.Configuration.Cluster {
   ///
   /// - Parameters:
   ///   - discovery: how the instances find each other.
-  ///   - size: the number of voters: 1, 3, 5 and so on. The cluster is founded when that many instances are running.
+  ///   - size: the number of voters: 1, 3, 5 and so on, or nil for 3. The cluster is founded when that many
+  ///     instances are running.
   ///   - name: the name by which clients ask sentinels for the primary.
-  public static func discovering(by discovery: Node.Configuration.Discovery, size: Int = 3, name: String = "mymaster")
+  public static func discovering(
+    by discovery: Node.Configuration.Discovery, size: Int? = nil, name: String = "mymaster"
+  )
     -> Self
   {
-    Self(name: name, discovery: discovery, size: size)
+    Self(name: name, discovery: discovery, givenSize: size)
   }
 }

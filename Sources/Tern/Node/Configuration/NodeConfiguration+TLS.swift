@@ -23,7 +23,7 @@ extension Node.Configuration {
     /// Which servers must show a certificate for the host name or address by which they were reached.
     public enum NameCheck: String, Hashable, Sendable {
       /// Checks the names of all servers. The primary, other members and sentinels may instead show a certificate that
-      /// lists no names, or the same names as this node's, unless ``TLS/trustsSystemAuthorities`` is set.
+      /// lists no names, or a name in this node's own, unless ``TLS/trustsSystemAuthorities`` is set.
       case automatic = "auto"
       /// Checks the names of all servers, without exceptions.
       case always = "yes"

@@ -68,7 +68,12 @@ extension Node {
       /// How the instances find each other.
       public var discovery: Discovery
       /// The number of voters. It must be odd, and is 3 by default. Further instances are stand-bys.
-      public var size: Int = 3
+      public var size: Int {
+        get { givenSize ?? 3 }
+        set { givenSize = newValue }
+      }
+      /// Only a size that the user has given confirms that the names are a whole former fixed list.
+      var givenSize: Int?
       /// Whether this instance may vote and lead. Turn it off for workers, one-off commands and canaries: they read and
       /// write like any other instance, and may come and go at any time.
       ///
@@ -243,9 +248,10 @@ extension Node.Configuration {
     if secondPassword?.isEmpty == false, password == nil {
       throw TernError(.configuration, "secondPassword needs a password")
     }
-    try Self.check(password: password, of: "the node")
-    try Self.check(password: secondPassword, of: "the node")
+    try Self.check(password: password, of: "`password`")
+    try Self.check(password: secondPassword, of: "`secondPassword`")
     for user in users { try user.checkPassword() }
+    let newDirectory: String? = directory.flatMap { (try? SystemFile.status(of: $0)) == nil ? $0 : nil }
     if let directory { try DirectoryCreation.create(directory, advice: DirectoryAdvice(setting: directorySetting)) }
     var configuration: TernNode.Configuration
     let generatedLines: String = self.lines + (try tlsLines() + clusterLines()).map { $0 + "\n" }.joined()
@@ -255,6 +261,11 @@ extension Node.Configuration {
       configuration = try TernNode.Configuration.parse(Array(lines.utf8), environment: environment)
     } catch {
       throw TernError(.configuration, Self.describe(error, afterGenerated: generatedLines))
+    }
+    // The directory had to exist before the directives could be read.
+    if let newDirectory, configuration.states("tern-file-permissions") {
+      let permissions: UInt32 = SystemFile.directoryPermissions(forFiles: UInt32(configuration.filePermissions))
+      try? SystemFile.setPermissions(of: newDirectory, to: permissions)
     }
     completePersistence(of: &configuration)
     configuration.isEmbedded = true
@@ -274,7 +285,7 @@ extension Node.Configuration {
     return configuration
   }
 
-  /// The parser would find such a mistake too, but its error quotes the line with the password.
+  /// The parser would find such a mistake too, but would blame a line that the user has never written.
   static func check(password: String?, of owner: String) throws(TernError) {
     guard let password, let mistake = PasswordMistake(password.utf8) else { return }
     throw TernError(.configuration, "\(owner): \(mistake)")

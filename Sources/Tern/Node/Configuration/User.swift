@@ -48,7 +48,7 @@ extension Node {
       self.password = password
     }
 
-    /// Returns a user as whom everybody who reaches the port may log in, with any password.
+    /// Returns a user that accepts any password, so everybody who reaches the port can log in with its name.
     public static func withoutPassword(_ name: String, _ rights: Right...) -> User {
       var user = User(name, password: nil)
       user.rights = rights

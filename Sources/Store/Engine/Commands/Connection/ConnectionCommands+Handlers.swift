@@ -33,7 +33,7 @@ extension ConnectionCommands {
     guard call.count <= 3 else { throw .syntax }
     if call.count == 2, call.engine.access.defaultUser.rights.needsNoPassword {
       let hash: [UInt8] = PasswordHash.of(call.bytes(1))
-      if call.engine.access.doorkeeper?.admit(call.session, passwordHash: hash) == true { return call.reply.ok() }
+      if call.engine.access.remotePolicy?.admit(call.session, passwordHash: hash) == true { return call.reply.ok() }
       throw CommandError(
         """
         ERR AUTH <password> called without any password configured for the default user. Are you sure your \
