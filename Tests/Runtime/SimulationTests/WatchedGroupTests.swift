@@ -236,6 +236,17 @@ import Testing
     #expect(Terminal(world, to: world.nodes[0]).pipeline("SET key 1", "WAIT 2 1000") == ["OK", "2"])
   }
 
+  @Test(arguments: [0, 10, 20, 30, 45, 60, 80] as [Int64])
+  func `REPLICAOF NO ONE holds although the primary leaves the quorum meanwhile`(delay: Int64) throws {
+    let world = try group()
+    world.faults.diskLatency = 30...40
+    let replica = Terminal(world, to: world.nodes[1])
+    for sentinel in world.sentinels { sentinel.take(["SENTINEL", "REMOVE", "mymaster"]) }
+    world.run(for: delay)
+    #expect(replica("REPLICAOF NO ONE") == "OK")
+    #expect(replica("SET key 1") == "OK")
+  }
+
   @Test func `the quorum ends while one of Redis's sentinels watches, and then begins again`() throws {
     let world = try group()
     let foreign = Terminal(world, to: world.nodes[0])

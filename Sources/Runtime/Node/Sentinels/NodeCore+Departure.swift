@@ -9,6 +9,8 @@ extension NodeCore {
 
   /// Begins to leave the quorum. The node stays a member until its departure is on disk.
   func beginDeparture(_ departure: SentinelWatch.Departure) {
+    // REPLICAOF NO ONE is answered after the departure, so no later reason to leave as a replica may undo it.
+    if case .primary? = watch.departure, case .replica = departure { return }
     watch.departure = departure
     if quorum?.machine?.isLeaving == false { stepQuorum { $0.leave() } }
   }
