@@ -33,8 +33,8 @@ package struct ConfigurationError: Error, Equatable, Sendable, CustomStringConve
       self.includedFrom = includedFrom
     }
 
-    /// The error goes to a log, so the line is cut where a password begins.
-    private static func withoutPassword(_ text: [UInt8]) -> [UInt8] {
+    /// Cuts a line where a password begins, because an error goes to a log.
+    package static func withoutPassword(_ text: [UInt8]) -> [UInt8] {
       let words: [ArraySlice<UInt8>] = text.split { $0 == UInt8(ascii: " ") || $0 == UInt8(ascii: "\t") }
       let names: [String] = words.map { Directive.lowercased($0.drop { $0 == UInt8(ascii: "\"") }) }
       let position: Int? =

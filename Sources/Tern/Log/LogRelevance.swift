@@ -16,6 +16,7 @@ package enum LogRelevance {
     "User requested shutdown", "No other member has taken over", "No sentinel has found a successor", "Evicting client",
     "writers wait for it", "fsync is taking too long", "append-only file takes too long", "A client wants TLS",
     "Error accepting a client connection", "The leader does not relay", "loads its own files again", "Memory is short",
+    "Web console: ", "From now on, a failover loses",
   ]
 
   /// Warnings that need no action.

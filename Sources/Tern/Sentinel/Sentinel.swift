@@ -157,15 +157,18 @@ public final class Sentinel: Service, Sendable {
 private struct SentinelLog: LogSink {
   /// The events on which somebody should act.
   private static let alarms: [String] = ["+mixed-company", "-failover-abort", "-failover-refused"]
+  /// The steps of an election that have no event's name.
+  private static let steps: [String] = [" voted for ", "Next failover delay"]
   let logger: Logger
 
   func log(_ level: LogLevel, _ role: LogLine.Role, _ text: String) {
-    let isEvent: Bool = text.hasPrefix("+") || text.hasPrefix("-")
+    let isEvent: Bool = text.hasPrefix("+") || text.hasPrefix("-") || Self.steps.contains { text.contains($0) }
     let isNews: Bool = isEvent && !Self.alarms.contains(where: text.hasPrefix)
     let programLevel: Logger.Level =
       switch level {
       case .debug: .trace
-      case .verbose, .notice: .debug
+      case .verbose: .debug
+      case .notice: text.hasPrefix("Web console: ") ? .info : .debug
       case .warning, .nothing: isNews ? .info : .warning
       }
     logger.log(level: programLevel, "\(text)", metadata: ["tern.role": "\(role.rawValue)"])

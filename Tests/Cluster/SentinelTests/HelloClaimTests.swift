@@ -36,6 +36,20 @@ import Testing
     #expect(moved.link != peer.link)
   }
 
+  @Test func `a hello through a node on the same machine has the address that other machines see`() throws {
+    var core = world.cores[0]
+    let link = core.groups[0].primary.link
+    core.context.links[link]?.commands?.localHost = "127.0.0.1"
+    let connection = try #require(core.context.links[link]?.commands)
+    #expect(core.context.links.announcedHost(for: connection, group: "mymaster") == SentinelWorld.sentinelHost(0))
+  }
+
+  @Test mutating func `a sentinel that was paused says so`() {
+    world.cores[0].tick(now: world.now + 3000)
+    let diagnosis = world.cores[0].groups[0].guardian.diagnosis(world.cores[0].context)
+    #expect(diagnosis.reason.contains("TILT"))
+  }
+
   @Test mutating func `a known node that reports the role becomes the primary at once`() {
     world.nodes[SentinelWorld.redisHost(1)]?.primary = nil
     announce(primary: SentinelWorld.redisHost(1))

@@ -23,6 +23,19 @@ import Testing
     #expect(try await server.connect().send("ACL", "SETUSER", "app", "on", rule).isError)
   }
 
+  @Test func `a rewrite that adds a password closes the file to other users`() async throws {
+    let server = try await ServerProcess.start(.tern, password: "known")
+    let client = try await server.connect()
+    func modeAfterRewrite() async throws -> Int? {
+      _ = try await client.send("CONFIG", "REWRITE")
+      return try FileManager.default.attributesOfItem(atPath: server.configurationFile)[.posixPermissions] as? Int
+    }
+    try FileManager.default.setAttributes([.posixPermissions: 0o644], ofItemAtPath: server.configurationFile)
+    #expect(try await modeAfterRewrite() == 0o644)
+    _ = try await client.send("CONFIG", "SET", "masterauth", "canary")
+    #expect(try await modeAfterRewrite() == 0o640)
+  }
+
   @Test func `an application's user cannot announce a sentinel`() async throws {
     let server = try await ServerProcess.start(
       .tern, configuration: ["user app on >a &* +@all -@admin -@dangerous", "user watcher on >b &* +publish +slaveof"])

@@ -385,6 +385,7 @@ enum SentinelSnippets {
     let first = Node.Configuration.Endpoint(host: "a.internal", port: 6379)
     var configuration = Node.Configuration(port: 6379, directory: "data", password: password)
     configuration.addresses = ["*"]
+    configuration.text = "replica-announce-ip \(hostName)"
     configuration.replicaOf = hostName == "a.internal" ? nil : first
 
     let node = try Node(configuration: configuration)

@@ -120,7 +120,8 @@ extension MonitoredGroup {
     let own = context.settings
     let address = currentAddress
     let hello = HelloMessage(
-      host: own.announceIP ?? connection.localHost, port: own.announcePort > 0 ? own.announcePort : own.port,
+      host: own.announceIP ?? context.links.announcedHost(for: connection, group: name),
+      port: own.announcePort > 0 ? own.announcePort : own.port,
       runID: own.myID,
       currentEpoch: context.currentEpoch, group: name, primaryHost: context.announced(address),
       primaryPort: address.port,

@@ -104,3 +104,18 @@ extension SentinelContext {
     return true
   }
 }
+
+extension LinkTable {
+  /// This sentinel's address for a hello message on `connection`.
+  ///
+  /// Debian resolves a machine's own name to a loopback address. If that were announced through the local node, the
+  /// other sentinels would switch between two addresses of this one.
+  func announcedHost(for connection: InstanceLink.Connection, group: String) -> String {
+    guard connection.localHost.hasPrefix("127.") else { return connection.localHost }
+    let others: [String] = links.values.compactMap { link in
+      guard link.users.contains(group), let other = link.commands, other.isEstablished else { return nil }
+      return other.localHost.hasPrefix("127.") || other.localHost == "::1" ? nil : other.localHost
+    }
+    return others.min() ?? connection.localHost
+  }
+}

@@ -73,7 +73,9 @@ extension MonitoredGroup {
     replicas[r].member.stuckSince = nil
     // An outdated sentinel may have sent this replica the current epoch with the former primary's address.
     let source: ReplicationInfo = replicas[r].replication
-    let isOtherHost: Bool = source.primaryHost.flatMap { context.isHost($0, of: primary.address) } == false
+    // The host of a replica without a primary is not a name that can be looked up.
+    let host: String? = source.primaryPort == 0 ? nil : source.primaryHost
+    let isOtherHost: Bool = host.flatMap { context.isHost($0, of: primary.address) } == false
     let followsWrongAddress: Bool =
       isGuarded && !source.isLinkUp && (isOtherHost || source.primaryPort != primary.address.port)
     if quorum.state == .follower, quorum.epoch == leader.epoch, !followsWrongAddress { return }

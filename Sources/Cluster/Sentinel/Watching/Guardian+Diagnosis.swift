@@ -41,7 +41,15 @@ extension Guardian {
     }
     let isServing: Bool = watchedReport(of: .primary).map { $0.state == .leader && $0.leaseMilliseconds > 0 } ?? true
     guard !group.primary.isSubjectivelyDown, isServing else {
-      return GroupDiagnosis(verdict: .down, reason: "\(primary) takes no writes", notes: outlook + shortage(context))
+      return GroupDiagnosis(
+        verdict: .down, reason: "\(primary) takes no writes", notes: outlook + shortage(context) + disagreement(context)
+      )
+    }
+    guard !context.isTilted else {
+      return GroupDiagnosis(
+        verdict: .atRisk,
+        reason: "this sentinel was paused (TILT), and helps with no failover of \(group.name) for "
+          + "\(context.timing.tiltPeriod / 1000) seconds after that")
     }
     guard group.isGuarded, let leader: QuorumReport = watchedReport(of: .primary) else {
       return diagnosisWithoutQuorum(context)
@@ -75,6 +83,13 @@ extension Guardian {
 
   private func shortage(_ context: SentinelContext) -> [String] {
     spareSentinelCount(context) < 0 ? ["Too few sentinels are reachable: a failover needs \(group.votesNeeded)."] : []
+  }
+
+  private func disagreement(_ context: SentinelContext) -> [String] {
+    guard group.primary.isSubjectivelyDown, !group.isObjectivelyDown, spareSentinelCount(context) >= 0 else {
+      return []
+    }
+    return ["Too few sentinels agree that it is down. The others still reach it, or were paused a moment ago (TILT)."]
   }
 
   private func diagnosisWithoutQuorum(_ context: SentinelContext) -> GroupDiagnosis {
@@ -112,7 +127,7 @@ extension Guardian {
     if spareCount < 1 {
       risks.append(
         "a failover of \(group.name) needs \(group.votesNeeded) sentinels, and the number that work is "
-          + "\(spareCount + group.votesNeeded). Run three, on different machines")
+          + "\(spareCount + group.votesNeeded), so none may fail. Run three, on different machines")
     }
     if !present.allSatisfy(\.syncsEachWrite) {
       risks.append(

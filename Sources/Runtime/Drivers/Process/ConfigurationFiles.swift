@@ -114,8 +114,10 @@ package enum ConfigurationFiles {
       }
       let new: [UInt8]
       do throws(ConfigurationReason) { new = try text(old) } catch { return "\(path): \(error)" }
-      // The file may hold passwords, so the new one must not be more readable than the old one.
-      let mode: UInt32 = given ?? (try? SystemFile.status(of: target))?.permissions ?? SystemFile.ownerOnly
+      // The file may hold passwords, so the new one must not be more readable than the old one. With a password
+      // that its owner has not put there, other users cannot read it at all.
+      var mode: UInt32 = given ?? (try? SystemFile.status(of: target))?.permissions ?? SystemFile.ownerOnly
+      if !passwordLines(in: new).isSubset(of: passwordLines(in: old)) { mode &= ~0o007 }
       let descriptor = try PosixFileSystem.check(.open, temporary) { () throws(SystemError) in
         try SystemFile.open(temporary, .create, permissions: mode)
       }
@@ -134,6 +136,12 @@ package enum ConfigurationFiles {
     } catch {
       return error.description + remedy(for: error)
     }
+  }
+
+  /// The words of each line that has a password.
+  private static func passwordLines(in text: [UInt8]) -> Set<[[UInt8]]> {
+    let lines: [[UInt8]] = text.split(separator: UInt8(ascii: "\n")).map(Array.init)
+    return Set(lines.filter { ConfigurationError.Line.withoutPassword($0) != $0 }.compactMap(QuotedArguments.split))
   }
 
   private static func remedy(for error: FileSystemError) -> String {

@@ -198,7 +198,7 @@ package struct NodeStatus {
       if node.configuration.protectedMode {
         return
           "Clients on other machines are refused, because there is no password (protected mode). To allow them, set "
-          + "'requirepass' or define users. "
+          + "'requirepass', or turn off the default user and define others. "
           + remedy
       }
       return
