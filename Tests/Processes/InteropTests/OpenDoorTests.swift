@@ -115,7 +115,8 @@ final class OpenDoorTests {
     try start("replica", in: network.right, "\(passwords) --replicaof \(here) 6379")
     try startSentinel("first", in: network.left, port: 26379, "sentinel monitor other \(here) 1 2")
     try startSentinel("second", in: network.right, port: 26379)
-    // Its first epoch needs the other sentinel to store a record.
+    try startSentinel("third", in: network.right, port: 26380)
+    // Its first epoch needs a sentinel on the other machine to store a record.
     try await waitFor("tern_state:leader") { try ask("-a canary INFO") }
     #expect(try ask("SENTINEL GET-MASTER-ADDR-BY-NAME shop", port: 26379).contains(here))
     for command in ["FAILOVER shop", "REMOVE shop", "RESET shop", "SET shop quorum 9", "TERN-RECORD shop 9 a RECALL"] {
@@ -130,7 +131,8 @@ final class OpenDoorTests {
     #expect(try !ask("SENTINEL SENTINELS shop", port: 26379).contains("eeee"))
     _ = try ask("ACL SETUSER reader on '>other' +@connection", port: 26379, isLocal: true)
     let commands = directory.file("commands")
-    try "AUTH reader other\nRESET\nSENTINEL REMOVE shop\n".write(toFile: commands, atomically: true, encoding: .utf8)
+    try "AUTH reader other\nAUTH default any\nSENTINEL REMOVE shop\n".write(
+      toFile: commands, atomically: true, encoding: .utf8)
     #expect(try ask("< \(commands)", port: 26379).contains("NOAUTH From another machine"))
     #expect(try ask("-3 -a canary SENTINEL SET shop parallel-syncs 2", port: 26379).contains("OK"))
 

@@ -21,7 +21,7 @@ import Testing
       Mistake(name: "too few words", arguments: ["server.conf"], file: "replicaof localhost\n"),
       Mistake(name: "no databases", arguments: ["server.conf"], file: "databases 0\n"),
       Mistake(name: "a memory size", arguments: ["server.conf"], file: "repl-backlog-size 1xb\n"),
-      Mistake(name: "unbalanced quotes", arguments: ["server.conf"], file: "port 1234\nrequirepass \"secret\n"),
+      Mistake(name: "unbalanced quotes", arguments: ["server.conf"], file: "port 1234\ndbfilename \"data\n"),
       Mistake(name: "a directory that does not exist", arguments: ["server.conf"], file: "dir /no/such/folder\n"),
       Mistake(
         name: "a password file included that does not exist", arguments: ["server.conf"],

@@ -51,7 +51,7 @@ private final class Registers: @unchecked Sendable {
   }
 
   private static func writeSession(_ id: Int, version: Int, in db: borrowing Writer) throws {
-    try db.set(ModuleKeys("sessions").key("registers", Bytes("\(id)")), version, expiresIn: .seconds(86_400))
+    try db.set(ModuleKeys("sessions").key("registers", Bytes("\(id)").digest), version, expiresIn: .seconds(86_400))
   }
 
   func draw(_ count: Int) -> Int { .random(in: 0..<count, using: &random) }

@@ -69,6 +69,14 @@ import Testing
     #expect(try Node.Configuration(environment: printed).cluster == .discovering(by: .names(names), size: size))
   }
 
+  @Test(arguments: [nil, 3]) func `only a given size confirms a former list of members`(size: Int?) throws {
+    let directory = try TemporaryDirectory()
+    let configuration = Node.Configuration(
+      port: 6379, directory: directory.path, password: "secret",
+      cluster: .discovering(by: .names(["a", "b", "c"]), size: size))
+    #expect(try configuration.validated().formerMembers.isEmpty == (size == nil))
+  }
+
   @Test func `missing settings keep their defaults`() throws {
     let configuration = try Node.Configuration(environment: [:])
     #expect(configuration.port == nil && configuration.directory == nil && configuration.cluster == nil)
