@@ -45,6 +45,18 @@ import Testing
     #expect(Terminal(world, to: world.nodes[0])("TERN DOCTOR").hasPrefix("[SAFE"))
   }
 
+  @Test func `a failover follows a WAIT that was sent while the quorum formed`() throws {
+    let world = World(seed: 1)
+    world.faults.diskLatency = 1...5
+    var setup = QuorumSetup()
+    setup.storage = .always
+    WatchedGroup(in: world).start(setup)
+    try #require(world.run(for: 30_000) { $0.nodes[0].isMember })
+    #expect(Terminal(world, to: world.nodes[0]).pipeline("SET key 1", "WAIT 2 2000") == ["OK", "2"])
+    world.crash(0)
+    #expect(Terminal(world, to: try settle(world))("GET key") == "1")
+  }
+
   @Test func `a replica answers like one of Redis, also while its primary is down`() throws {
     let world = try group()
     let replica = Terminal(world, to: world.nodes[1])

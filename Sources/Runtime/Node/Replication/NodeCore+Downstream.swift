@@ -346,7 +346,8 @@ extension NodeCore {
   // MARK: WAIT
 
   func copies(upTo offset: Int64, onDisk: Bool) -> Copies {
-    let count: Int = inPlace(&downstream) { onDisk ? $0.replicasSynced(offset) : $0.replicasAcknowledged(offset) }
+    let needed: Int64 = offsetThatSurvivesFailover(offset)
+    let count: Int = inPlace(&downstream) { onDisk ? $0.replicasSynced(needed) : $0.replicasAcknowledged(needed) }
     return Copies(isOnDisk: onDisk ? offset <= aof.durableOffset ?? .min : nil, replicas: count)
   }
 

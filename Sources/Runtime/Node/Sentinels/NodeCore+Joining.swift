@@ -6,6 +6,8 @@ internal import TernReplication
 /// stores its first promise before anything else changes, so a failing disk leaves it as it was.
 extension NodeCore {
   private static let joinRetryMilliseconds: Int64 = 10_000
+  /// Replicas normally get their seats within a third of this time.
+  private static let seatingMilliseconds: Int64 = 1000
 
   /// Whether this node is a member of a quorum that follows the primary's replicas.
   package var isWatchedMember: Bool { quorum?.configuration.isWatched == true }
@@ -110,6 +112,7 @@ extension NodeCore {
     effects.append(.aofSettingsChanged)
     switch purpose {
     case .founding(let sessionID):
+      watch.foundedAt = steadyTime
       stepQuorum { $0.found() }
       log(.notice, "Sentinels watch this primary. From now on, a failover loses no acknowledged write.")
       quorum?.answer(session: sessionID) { $0.ok() }
@@ -125,6 +128,18 @@ extension NodeCore {
     // The handshake begins again, as that of a member.
     if case .following = purpose { perform(upstream.relink(now: steadyTime)) }
     program.joinedQuorum?(self)
+  }
+
+  /// The offset that a replica must have acknowledged before WAIT counts it as a copy of the log up to `offset`.
+  ///
+  /// Callers of WAIT expect that such a replica can take over. In a new quorum it can only do so once it has the entry
+  /// that makes it a member, so WAIT gives the founder a moment to write that entry.
+  func offsetThatSurvivesFailover(_ offset: Int64) -> Int64 {
+    guard let foundedAt: Int64 = watch.foundedAt, steadyTime - foundedAt < Self.seatingMilliseconds,
+      let membership: QuorumMembership = quorum?.machine?.membership
+    else { return offset }
+    let hasSeatedReplica: Bool = membership.sets.count == 1 && membership.names.count > 1
+    return hasSeatedReplica ? engine.log.endOffset : .max
   }
 
   private func isStillValid(_ purpose: SentinelWatch.Purpose) -> Bool {

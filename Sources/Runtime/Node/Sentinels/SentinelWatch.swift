@@ -71,6 +71,8 @@ final class SentinelWatch: NodePart {
   var source: Source = .configured
   /// Whether clients may take this node for the primary, although it does not lead. It then answers no reads.
   var isFormerPrimary: Bool = false
+  /// When this primary began its group's first quorum, as its only member, by the steady clock.
+  var foundedAt: Int64?
   /// What this follower last told its leader about its seat, and on which link.
   var toldSeat: (link: Int, wantsSeat: Bool)?
   /// When this follower first saw that it is not a member, and the offset that must be committed before it leaves.
