@@ -283,6 +283,11 @@ import Testing
     #expect(Trial(watchedSeed: 832_959).run().violations.map(\.description) == [])
   }
 
+  /// In this seed, a replica withdraws its offer to join between the start of a handshake and its capabilities.
+  @Test func `a replica repeats an offer that its primary has never seen`() {
+    #expect(Trial(watchedSeed: 901_890).run().violations.map(\.description) == [])
+  }
+
   @Test func `mixed faults break no promise`() {
     var writes = 0
     for seed: UInt64 in 1...4 {

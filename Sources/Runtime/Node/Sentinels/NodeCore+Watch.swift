@@ -20,6 +20,8 @@ extension NodeCore {
     guard watch.statePath != nil else { return }
     let offersToJoin: Bool = mayJoin && configuration.mayFollowAsMember
     if upstream.configuration.offersToJoin != offersToJoin { upstream.configuration.offersToJoin = offersToJoin }
+    // The offer may have been withdrawn during a handshake, before it was sent.
+    if !offersToJoin { watch.hasOfferedToJoin = false }
     // Only a handshake can carry the offer.
     if offersToJoin, !watch.hasOfferedToJoin, isConnectedToPrimary, watch.sentinelCount > 0 {
       perform(upstream.relink(now: steadyTime))
