@@ -163,9 +163,8 @@ final class LeaderLinks: @unchecked Sendable {
 
 extension NodeHost {
   var leaderAccess: ServerAccess {
-    let (login, source, isMember) = withCore {
-      ($0.primaryLogin, $0.configuration.bindSourceAddress, $0.configuration.isMember)
-    }
+    let (login, source) = withCore { ($0.primaryLogin, $0.configuration.bindSourceAddress) }
+    let isMember: Bool = withCore { $0.configuration.isMember }
     var access = ServerAccess(
       name: "tern-forward", user: login?.user, password: login?.password, identity: security.linkIdentity)
     access.source = source

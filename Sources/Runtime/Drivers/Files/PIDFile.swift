@@ -26,7 +26,7 @@ package struct PIDFile {
   }
 
   private static func write(_ text: String, to path: String) throws(SystemError) {
-    // Process managers may run as another user, and the id is no secret.
+    // Process managers may run as another user, and the id is not a secret.
     let descriptor: Int32 = try SystemFile.open(path, .replace, permissions: 0o644)
     defer { Descriptor.close(descriptor) }
     try Descriptor.writeAll(descriptor, Array(text.utf8))

@@ -45,7 +45,7 @@ final class HostSecurity: Sendable {
   /// For MIGRATE and the mirror, which connect to servers outside the group.
   var migrationIdentity: TLSClient? { state.withLock { $0.settings.cluster ? $0.client(toMember: false) : nil } }
 
-  /// Members dial the addresses behind these names of `tern-join`, so a certificate for a name must be accepted there.
+  /// Members dial the addresses that these names of `tern-join` resolve to, and accept certificates for the names.
   func setClusterNames(_ names: [String]) { clusterNames.withLock { $0 = names } }
 
   /// Reads the certificates if the configuration needs any. Returns the reason if that fails, and then changes nothing.
