@@ -1,4 +1,4 @@
-/// A text that was evidently not meant as a password. Whoever reads the file or the repository would know it.
+/// A slip that turns other text than the intended secret into the password, such as the name of a variable.
 package enum PasswordMistake: Equatable, Sendable, CustomStringConvertible {
   /// `${NAME}` or `$(NAME)`, which no shell or container engine has expanded.
   case variable
