@@ -27,6 +27,7 @@ extension NodeCore {
     machine.modules = modules.all.map(\.name)
     machine.isMember = quorum != nil
     machine.offersToJoin = mayJoin && configuration.mayFollowAsMember
+    machine.needsRedisRules = watch.statePath == nil || configuration.isPromotableOnlyByRedisRules
     machine.usersDigest = users?.digest
     machine.acknowledgesAtOnce = quorum != nil
     return machine

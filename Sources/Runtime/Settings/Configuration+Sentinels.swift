@@ -16,6 +16,9 @@ extension Configuration {
 
   /// Whether a replica may be promoted, and has exactly its primary's data.
   package var mayFollowAsMember: Bool { replicaPriority > 0 && replicaReadOnly && replicaIgnoreMaxmemory }
+
+  /// Whether a replica may be promoted, although its data may differ from its primary's.
+  package var isPromotableOnlyByRedisRules: Bool { replicaPriority > 0 && !mayFollowAsMember }
 }
 
 extension QuorumConfiguration {

@@ -110,6 +110,20 @@ import Testing
     #expect(logs("node-2: This replica has left its quorum", in: world))
   }
 
+  @Test(arguments: [false, true]) func `a primary leaves its quorum only for a replica that could never be a member`(
+    takesOwnWrites: Bool
+  ) throws {
+    let world = try group(nodes: 2)
+    let replica = Terminal(world, to: world.nodes[1])
+    #expect(replica("CONFIG SET replica-priority 0") == "OK")
+    world.run(for: 15_000)
+    #expect(world.nodes[0].isMember && !world.nodes[1].isMember)
+    if takesOwnWrites { #expect(replica("CONFIG SET replica-read-only no") == "OK") }
+    #expect(replica("CONFIG SET replica-priority 100") == "OK")
+    world.run(for: 15_000)
+    #expect(logs("This primary has left its quorum", in: world) == takesOwnWrites)
+  }
+
   @Test func `the group survives its primary, and later that one's successor`() throws {
     let world = try group()
     for count in 1...2 {
@@ -286,6 +300,11 @@ import Testing
   /// In this seed, a replica withdraws its offer to join between the start of a handshake and its capabilities.
   @Test func `a replica repeats an offer that its primary has never seen`() {
     #expect(Trial(watchedSeed: 901_890).run().violations.map(\.description) == [])
+  }
+
+  /// In this seed, the only replica is no member for a while, first by its priority and then by its full disk.
+  @Test func `a replica that cannot join for a while is not promoted by Redis's rules`() {
+    #expect(Trial(watchedSeed: 910_599).run().violations.map(\.description) == [])
   }
 
   @Test func `mixed faults break no promise`() {

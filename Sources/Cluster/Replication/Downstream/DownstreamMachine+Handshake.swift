@@ -38,6 +38,7 @@ extension DownstreamMachine {
         case Self.returningCapability: candidate.isReturning = true
         case Self.comparisonCapability: candidate.comparesData = true
         case Self.joinCapability: candidate.offersToJoin = joining != .forbidden
+        case Self.redisRulesDeclinedCapability: candidate.needsRedisRules = joining == .forbidden
         case Self.reclaimCapability: candidate.reclaims = true
         case let name where name.hasPrefix(ReplicaPast.capabilityPrefix): candidate.past = ReplicaPast(capability: name)
         case let name where name.hasPrefix(Self.usersCapability) && configuration.sharesUsers:

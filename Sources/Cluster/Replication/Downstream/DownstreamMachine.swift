@@ -89,6 +89,8 @@ package struct DownstreamMachine {
     var comparesData: Bool = false
     /// It would join a quorum of this primary, and has the right to.
     var offersToJoin: Bool = false
+    /// See `UpstreamConfiguration.needsRedisRules`. Redis and earlier releases do not say, and always need them.
+    var needsRedisRules: Bool = true
     var wasInvited: Bool = false
     /// Its name in the quorum, once this leader has welcomed it.
     var member: String?

@@ -11,10 +11,14 @@ extension DownstreamMachine {
   }
 
   static let joinCapability: String = "tern-joins"
+  static let redisRulesDeclinedCapability: String = "tern-keeps-quorum"
   static let invitation: String = "+OK join"
 
   /// Whether a replica that has all data would join a quorum.
   package var hasReplicaThatJoins: Bool { replicas.contains { $0.isOnline && $0.candidate.offersToJoin } }
+
+  /// Whether a replica that has all data could take over under Redis's rules, but never as a member.
+  package var hasReplicaThatNeedsRedisRules: Bool { replicas.contains { $0.isOnline && $0.candidate.needsRedisRules } }
 
   /// Disconnects the replicas that offered to join before this primary had a quorum, so that they repeat their
   /// handshake.

@@ -28,6 +28,9 @@ package struct UpstreamConfiguration: Hashable, Sendable {
   package var isMember = false
   /// This node is no member, but would join the quorum of a primary that sentinels watch (`invited`).
   package var offersToJoin: Bool = false
+  /// Sentinels may promote this node, but its settings keep it from ever being a member. A primary that has only such
+  /// replicas leaves its quorum, since it could not fail over otherwise.
+  package var needsRedisRules: Bool = true
   /// That of the users which this member shares with its cluster; nil if it shares none.
   package var usersDigest: UInt64?
   /// Whether the RDB goes through a file first; for the log line only.

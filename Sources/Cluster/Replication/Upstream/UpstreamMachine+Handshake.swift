@@ -162,6 +162,7 @@ extension UpstreamMachine {
     if configuration.understandsLZ4 { capabilities.append("lz4") }
     if holdsNothing { capabilities.append(DownstreamMachine.emptyCapability) }
     if configuration.offersToJoin { capabilities.append(DownstreamMachine.joinCapability) }
+    if !configuration.needsRedisRules { capabilities.append(DownstreamMachine.redisRulesDeclinedCapability) }
     if reclaims { capabilities.append(DownstreamMachine.reclaimCapability) }
     if hasFollowedPrimary, !configuration.isMember { capabilities.append(DownstreamMachine.returningCapability) }
     let ofMember: [String] =

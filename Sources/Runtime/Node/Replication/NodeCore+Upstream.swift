@@ -22,6 +22,7 @@ extension NodeCore {
     setTime(now)
     describeDataToPrimary()
     watch.hasOfferedToJoin = upstream.configuration.offersToJoin
+    watch.hasAskedForRedisRules = upstream.configuration.needsRedisRules
     perform(upstream.connected(link: link, now: steadyTime))
     afterLinkEvent()
   }

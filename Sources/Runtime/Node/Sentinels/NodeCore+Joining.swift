@@ -95,7 +95,7 @@ extension NodeCore {
   func finishJoining(failure: String?) {
     guard let joining: SentinelWatch.Joining = watch.joining.take(), let purpose = joining.purpose else { return }
     if let failure {
-      log(.warning, "This node cannot join a quorum, so a failover can lose acknowledged writes: \(failure)")
+      log(.warning, "This node cannot join a quorum, and will try again. TERN DOCTOR names the risk: \(failure)")
       watch.joinsAfter = steadyTime + Self.joinRetryMilliseconds
     }
     guard failure == nil, isStillValid(purpose) else { return withdraw(joining, purpose: purpose) }

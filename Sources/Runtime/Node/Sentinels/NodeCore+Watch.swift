@@ -22,8 +22,10 @@ extension NodeCore {
     if upstream.configuration.offersToJoin != offersToJoin { upstream.configuration.offersToJoin = offersToJoin }
     // The offer may have been withdrawn during a handshake, before it was sent.
     if !offersToJoin { watch.hasOfferedToJoin = false }
-    // Only a handshake can carry the offer.
-    if offersToJoin, !watch.hasOfferedToJoin, isConnectedToPrimary, watch.sentinelCount > 0 {
+    let hasNewOffer: Bool = offersToJoin && !watch.hasOfferedToJoin
+    let hasNewNeed: Bool = quorum == nil && upstream.configuration.needsRedisRules != watch.hasAskedForRedisRules
+    // Only a handshake can tell the primary of either.
+    if hasNewOffer || hasNewNeed, isConnectedToPrimary, watch.sentinelCount > 0 {
       perform(upstream.relink(now: steadyTime))
       updateSource()
     }
@@ -82,7 +84,7 @@ extension NodeCore {
     let knowsOtherMember: Bool =
       machine.promise.watch?.nodes.entries.contains { $0.name != machine.configuration.own } == true
     let isAlone: Bool = machine.membership.names.count == 1 && !knowsOtherMember && machine.learners.isEmpty
-    let hasOnlyPlainReplicas: Bool = isAlone && downstream.replicas.contains(where: \.isOnline)
+    let hasOnlyPlainReplicas: Bool = isAlone && inPlace(&downstream, { $0.hasReplicaThatNeedsRedisRules })
     watch.ticksWithOnlyPlainReplicas = hasOnlyPlainReplicas ? watch.ticksWithOnlyPlainReplicas + 1 : 0
     guard watch.ticksWithOnlyPlainReplicas >= Self.ticksUntilDeparture else { return }
     beginDeparture(.primary(reason: "none of its replicas can be a member"))

@@ -58,6 +58,8 @@ final class SentinelWatch: NodePart {
   var joining: Joining?
   /// Whether this replica's latest handshake has offered to join, and the offer has not failed since.
   var hasOfferedToJoin: Bool = false
+  /// `UpstreamConfiguration.needsRedisRules`, as it was when the present link to the primary began.
+  var hasAskedForRedisRules: Bool = true
   var plants: QuorumPlants = []
   /// The steady time before which the node does not try to join again, after its disk has failed.
   var joinsAfter: Int64 = .min
