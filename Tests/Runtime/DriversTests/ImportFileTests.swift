@@ -205,6 +205,20 @@ import Testing
     #expect(try rows("id,x,y,z\n1,NULL,\"NULL\",", "--null", "NULL") == [#"2 {"id":"1","x":null,"y":"NULL","z":""}"#])
   }
 
+  @Test(arguments: [
+    ("a\tb", #"a\u0009b"#), ("a\nb", #"a\u000ab"#), ("a\n\nb", #"a\u000a\u000ab"#),
+    ("a\nb\tc", #"a\u000ab\u0009c"#), ("a\"\"\tb", #"a\u0022\u0009b"#),
+  ])
+  func `quotes in a file with tabs may enclose tabs and line breaks`(text: String, json: String) throws {
+    let found = try rows("id\tfullName\n1\t\"x\"\n2\t\"\(text)\"\n")
+    #expect(found == [#"2 {"id":"1","fullName":"x"}"#, #"3 {"id":"2","fullName":"\#(json)"}"#])
+  }
+
+  @Test func `quotes that COPY may have written as text do not join two rows`() {
+    let error = #expect(throws: Malformed.self) { try rows("id\tfullName\n1\t\"a\n2\tb\"\n") }
+    #expect(error?.description.hasPrefix("line 2: its quotes or backslashes are ambiguous") == true)
+  }
+
   @Test func `the objects of an array are rows, and an unnamed column can be dropped or named`() throws {
     let array = "[\n  {\n    \"x\": \"} \\\\\"\n  },\r\n{\"y\":{}}]\n[]"
     #expect(try rows(array) == [#"2 { "x": "} \\" }"#, #"5 {"y":{}}"#])

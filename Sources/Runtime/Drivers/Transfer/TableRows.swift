@@ -132,9 +132,11 @@ final class TableRows: ImportRows {
 
   private func dialectShownByLines() throws -> Dialect {
     var lines: RowScanner = lookAhead()
+    var quotedCells = QuotedCells(fields: columnFields)
     while let text: [UInt8] = try lines.nextLine() {
       // COPY ends its lines with a line feed alone.
       if lines.hasCarriageReturns { return .csv }
+      if quotedCells.examine(text) { return .csv }
       if let isCopy: Bool = CopyText.isAuthor(of: text) { return isCopy ? .copy : .csv }
     }
     return .either
