@@ -14,12 +14,14 @@ final class Transfers {
              --existing refuse|skip|replace|update
                                              what happens to a row whose record exists; update keeps other fields
              --match FIELD                   finds that record by a unique field instead of its id
-             --null TEXT                     the cell that means nil, such as NULL
+             --null TEXT                     a cell that means nil, such as NULL or N/A; may be repeated
              --totals skip|keep              what happens to a row that looks like totals
              --dates dmy|mdy|unix|unix-ms    the meaning of 01/02/26, or of a number
              --years-from YEAR               the earliest year that two digits can mean; 1969 by default
              --zone ZONE                     for times without one: +01:00 or Europe/Berlin; UTC by default
              --decimal point|comma           the meaning of 1,234 and 1.234
+             --currency COLUMN=CURRENCY      accepts amounts in this currency, such as price=EUR, as plain numbers
+             --round COLUMN                  accepts numbers and times with more digits than their field can hold
              --plain                         keeps apostrophes that look like an export's guards against formulas
              --defer-references              accepts references to records that you import later
              --restart                       begins again instead of continuing an unfinished import

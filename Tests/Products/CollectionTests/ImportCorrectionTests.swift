@@ -135,12 +135,12 @@ import Testing
       ("pay", "0.1234567890123456789012345678901234567890123", "pay: a number was rounded"),
       ("share", "9007199254740993", "share: a number was rounded"), ("share", "0.10000000000000001", nil),
       ("hired_at", "2026-03-01T12:00:00.123456789Z", "hiredAt: a time was rounded"),
-      ("hired_at", "2026-03-01T12:00:00.123456Z", nil), ("pay", "5 €", "pay: the currency € was dropped"),
+      ("hired_at", "2026-03-01T12:00:00.123456Z", nil),
       ("hired_at", "03/01/26", "hiredAt: a year of two digits"), ("note", "NULL", "note: NULL was read as text"),
       ("desk", #"{"room":"1","floor":2}"#, "desk.floor: the type has no such field"),
     ] as [(String, String, String?)])
   func `a value that changes is named with its line`(column: String, cell: String, warning: String?) throws {
-    #expect(try office.load("full_name;\(column)\na;\(cell)", options: "--dates mdy") == "ok")
+    #expect(try office.load("full_name;\(column)\na;\(cell)", options: "--dates mdy --round \(column)") == "ok")
     #expect(office.warnings.count == (warning == nil ? 0 : 1), "\(office.warnings)")
     #expect(office.warnings.allSatisfy { $0.hasPrefix("line 2: \(warning ?? "")") }, "\(office.warnings)")
   }

@@ -78,7 +78,7 @@ package struct CollectionImport {
   /// Those of the imported records that existed before.
   package var changedRecords: Int { number("changed") - repeatedRows }
 
-  /// Each names the lines of values that were dropped, emptied or rounded.
+  /// Each names the lines of values that an option or a default has changed.
   package var warnings: [String] {
     let abandoned: String? = abandonedFirstID.map {
       "the unfinished import had added records with new ids from \($0) on, and --restart does not remove them"
@@ -186,10 +186,9 @@ package struct CollectionImport {
       pass(next, of: file)
       row = try file.next()
     }
-    let renames: [String] = options.renames.flatMap { ["RENAME", $0.column, $0.field] }
     // If one batch is the whole file, a broken reference undoes it.
     let extent: [String] = start.rows == 0 && row == nil ? ["WHOLE"] : []
-    let rules: [String] = options.rules + renames + file.rules + extent
+    let rules: [String] = options.rules + options.columnRules + file.rules + extent
     guard mark["keys"] != nil else {
       throw Malformed(
         "the program runs Tern 0.6.0 or earlier, which this tool (\(TernVersion.current)) does not support. "

@@ -7,9 +7,10 @@ enum CopyText {
   private static let controls: [Unicode.Scalar: UInt8] = ["b": 8, "t": 9, "n": 10, "v": 11, "f": 12, "r": 13]
 
   /// The cells as CSV would have them: NULL is empty, and any text is quoted.
-  static func cells(of line: [UInt8], delimiter: UInt8, null: [UInt8]) -> [RowScanner.Cell] {
+  static func cells(of line: [UInt8], delimiter: UInt8, nulls: [[UInt8]]) -> [RowScanner.Cell] {
     split(line, at: delimiter).map { raw in
-      raw.elementsEqual(null) ? RowScanner.Cell() : RowScanner.Cell(text: unescaped(raw), isQuoted: true)
+      let isNull: Bool = nulls.contains { $0.elementsEqual(raw) }
+      return isNull ? RowScanner.Cell() : RowScanner.Cell(text: unescaped(raw), isQuoted: true)
     }
   }
 

@@ -1,4 +1,4 @@
-/// The values that an import has dropped, emptied or rounded, with their lines. Its size does not grow with the file.
+/// The values that an option or a default has changed, with their lines. Its size does not grow with the file.
 package struct ImportWarnings: Codable, Sendable {
   private struct Warning: Codable {
     let text: String

@@ -26,6 +26,7 @@ struct RowMeaning {
       guard let field: DeclaredField = field(of: column), field.isNumber || field.isDate else { continue }
       let isText: Bool = value.first == .quote
       let cell: [UInt8] = isText ? RowText.unquoted(value) : Array(value)
+      if field.isNumber, isText, let currency: String = currency(of: cell, inColumn: column) { text += currency + ";" }
       if field.isDate {
         text += meaning(ofDate: cell, shownOrder: notation(column))
       } else if isText, case .ambiguous = ColumnNotations.evidence(inNumber: cell) {
@@ -33,6 +34,15 @@ struct RowMeaning {
       }
     }
     return text
+  }
+
+  /// The currency that `--currency` names; nil for a cell that has only a number.
+  private func currency(of cell: [UInt8], inColumn column: String) -> String? {
+    guard let named: String = options.currencies.first(where: { $0.column == column })?.currency else { return nil }
+    let hasCurrency: Bool = String(decoding: cell, as: UTF8.self).contains { character in
+      character.isCurrencySymbol || character.isLetter && !"eE".contains(character)
+    }
+    return hasCurrency ? named : nil
   }
 
   private func meaning(ofDate cell: [UInt8], shownOrder: String?) -> String {

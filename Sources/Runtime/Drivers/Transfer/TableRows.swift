@@ -114,8 +114,9 @@ final class TableRows: ImportRows {
       if options.format == nil, text != CopyText.endMark, CopyText.cannotHaveWritten(text) {
         throw ambiguity(inLine: scanner.line)
       }
-      let null: [UInt8] = options.nullText ?? CopyText.null
-      return text == CopyText.endMark ? [] : CopyText.cells(of: text, delimiter: table.delimiter, null: null)
+      // COPY cannot write `\N` for a text, so it stays NULL beside the user's placeholders.
+      let nulls: [[UInt8]] = options.nullTexts + [CopyText.null]
+      return text == CopyText.endMark ? [] : CopyText.cells(of: text, delimiter: table.delimiter, nulls: nulls)
     }
     let cells: [ArraySlice<UInt8>] = text.split(separator: table.delimiter, omittingEmptySubsequences: false)
     guard !text.contains(.backslash), !cells.contains(where: { $0.first == .quote }) else {
@@ -208,7 +209,7 @@ final class TableRows: ImportRows {
   private func warnIfCopyDiffers(_ cell: RowScanner.Cell, position: Int) {
     guard let typeName: String = columnFields[position]?.typeName, typeName.hasPrefix("String") else { return }
     let remedy: String = "if PostgreSQL's COPY wrote the file without CSV, add --format copy"
-    if dialect == .either, cell.text.isEmpty, options.nullText == nil, typeName.hasSuffix("?") {
+    if dialect == .either, cell.text.isEmpty, options.nullTexts.isEmpty, typeName.hasSuffix("?") {
       warnings.add("\(table.columns[position]): an empty cell became nil; \(remedy)", line: line)
     } else if guards == .absent, CopyText.hasOnlyOwnEscapes(cell.text) {
       warnings.add("\(table.columns[position]): a backslash was read as text; \(remedy)", line: line)
@@ -216,9 +217,10 @@ final class TableRows: ImportRows {
   }
 
   private func resolveNull(in cell: inout RowScanner.Cell, column: String) throws(Malformed) {
-    if let null: [UInt8] = options.nullText {
+    if !options.nullTexts.isEmpty {
       // As in PostgreSQL, nothing is then an empty text.
-      cell = cell.text == null ? RowScanner.Cell() : RowScanner.Cell(text: cell.text, isQuoted: cell.text.isEmpty)
+      let isNull: Bool = options.nullTexts.contains(cell.text)
+      cell = isNull ? RowScanner.Cell() : RowScanner.Cell(text: cell.text, isQuoted: cell.text.isEmpty)
     } else if cell.text == CopyText.null {
       throw Malformed("line \(line): \(column): '\\N' may mean NULL: add --null '\\N', or --null '' if it is text")
     } else if cell.text.elementsEqual("NULL".utf8) {

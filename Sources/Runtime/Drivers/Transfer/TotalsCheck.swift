@@ -90,8 +90,17 @@ struct TotalsCheck {
     return words.contains { labels.contains(String($0)) }
   }
 
+  /// `1.225E+01`, with either decimal mark.
+  private static func scientificNumber(in text: [UInt8]) -> Double? {
+    Double(String(decoding: text.map { $0 == .comma ? .point : $0 }, as: UTF8.self))
+  }
+
   /// The value, and that of its last digit. It skips currencies and the separators of thousands.
   private static func number(in text: [UInt8], decimalMark: UInt8) -> (value: Double, unit: Double)? {
+    if text.contains(where: { $0 | 32 == UInt8(ascii: "e") }), let scientific: Double = scientificNumber(in: text) {
+      // Spreadsheets show two decimals in this notation by default.
+      return (scientific, min(abs(scientific) / 100, 0.5))
+    }
     var digits: Double?
     var unit: Double = 1
     var isFraction: Bool = false

@@ -33,7 +33,10 @@ package struct TransferOptions {
   private(set) var decimalMark: String?
   var namesDecimalMark: Bool { decimalMark != nil }
   private(set) var namesDateForm: Bool = false
-  private(set) var nullText: [UInt8]?
+  /// The cells that mean nil.
+  private(set) var nullTexts: [[UInt8]] = []
+  private(set) var currencies: [(column: String, currency: String)] = []
+  private var roundedColumns: [String] = []
   /// nil refuses such a row.
   private(set) var totals: Totals?
   /// CSV has no `FormulaGuard`.
@@ -69,7 +72,18 @@ package struct TransferOptions {
         format = Format(rawValue: name) ?? .jsonl
       case ("--plain", _): isPlain = true
       case ("--where", false): conditions.append(try Self.condition(in: try value()))
-      case ("--null", true): nullText = Array(try value().utf8)
+      case ("--null", true): nullTexts.append(Array(try value().utf8))
+      case ("--round", true): roundedColumns.append(try value())
+      case ("--currency", true):
+        let text: String = try value()
+        guard let equals: String.Index = text.lastIndex(of: "="), text.last != "=" else {
+          throw Malformed("--currency needs COLUMN=CURRENCY, such as price=EUR")
+        }
+        let column = String(text[..<equals])
+        guard !currencies.contains(where: { $0.column == column }) else {
+          throw Malformed("--currency names '\(column)' twice, but a column can have only one currency")
+        }
+        currencies.append((column, String(text[equals...].dropFirst())))
       case ("--totals", true): totals = Totals(rawValue: try value(among: ["skip", "keep"]))
       case ("--id", false): ids.insert(try value())
       case ("--ignore", true): renames.append((try value(), ""))
@@ -106,6 +120,14 @@ package struct TransferOptions {
         directives.append(option)
       }
     }
+  }
+
+  /// The options of RECORDS IMPORT that name a column. They are not in `rules`, where a name could look like a rule.
+  var columnRules: [String] {
+    let renamed: [String] = renames.flatMap { ["RENAME", $0.column, $0.field] }
+    let priced: [String] = currencies.flatMap { ["CURRENCY", $0.column, $0.currency] }
+    let rounded: [String] = roundedColumns.flatMap { ["ROUND", $0] }
+    return renamed + priced + rounded
   }
 
   /// Splits `--name=value`, whose value may be empty.

@@ -42,9 +42,20 @@ indirect enum CellKind {
     }
   }
 
+  /// Whether its column may have a JSON type in PostgreSQL. That excludes enums, ids and other single values.
   var mayBeJSON: Bool {
     switch self {
-    case .list, .other: true
+    case .list, .other(nil): true
+    case .other(let type?): !(type is any Indexable.Type || type is any RawRepresentable.Type)
+    default: false
+    }
+  }
+
+  /// Whether its values are read by a type's own decoder, whose numbers and times the import cannot see.
+  var hasOwnDecoder: Bool {
+    switch self {
+    case .other: true
+    case .list(let element): element.hasOwnDecoder
     default: false
     }
   }
@@ -65,6 +76,8 @@ struct CellReader {
   var numbers: NumberSpelling = NumberSpelling()
   /// All values are text, also those that hold JSON.
   var isCSV: Bool = false
+  /// The user has allowed the column's numbers and times to be rounded.
+  var mayRound: Bool = false
 
   /// What has happened to the values since the owner last emptied it. Copies of the reader share it.
   let remarks: Remarks = Remarks()
@@ -102,7 +115,10 @@ struct CellReader {
       try append(Array(document.text(at: index)), as: kind, to: &json)
     case (.integer, .real), (.real, .real):
       json += document.text(at: index)
-      noteRounding(of: document.text(at: index), as: kind)
+      try checkRounding(of: document.text(at: index), as: kind)
+    case (.real, .integer):
+      json += document.text(at: index)
+      try checkRounding(of: document.text(at: index), as: kind)
     case (.object, .other(let type?)):
       remarks.hasNestedObjects = true
       appendNested(index, of: document, as: type, to: &json)
@@ -159,50 +175,54 @@ struct CellReader {
 
   private func warn(_ text: String) { remarks.texts.append(text) }
 
-  /// Warns if the field's type cannot hold all digits of the number.
-  private func noteRounding(of number: some Collection<UInt8>, as kind: CellKind) {
-    guard case .real(let type, let exactDigits) = kind, number.count > exactDigits else { return }
-    func significantDigits(_ text: some Collection<UInt8>) -> [UInt8] {
-      let digits: [UInt8] = text.prefix { $0 | 32 != UInt8(ascii: "e") }.filter(NumberSpelling.isDigit)
-      return Array(digits.drop { $0 == UInt8(ascii: "0") }.reversed().drop { $0 == UInt8(ascii: "0") })
-    }
-    let digits: [UInt8] = significantDigits(number)
-    guard digits.count > exactDigits else { return }
-    // Programs print a binary fraction with up to 17 digits, of which the last ones mean nothing.
-    if type == Double.self, digits.count <= 17, number.contains(UInt8(ascii: ".")) { return }
-    guard let stored: [UInt8] = Self.storedForm(of: Array(number), as: type) else { return }
-    if significantDigits(stored) != digits { warn("a number was rounded, since a \(type) cannot hold all its digits") }
+  // MARK: rounding
+
+  /// Throws unless the user has allowed rounding, and otherwise leaves a warning.
+  private func noteRounding(of subject: String, as typeName: String) throws(ValueLoss) {
+    let cause: String = "since \(typeName) cannot hold all its digits"
+    guard mayRound else { throw ValueLoss.rounding("would be rounded, \(cause)") }
+    warn("\(subject) was rounded, \(cause)")
   }
 
-  private static func storedForm(of json: [UInt8], as type: (some Codable).Type) -> [UInt8]? {
-    json.withUnsafeBytes { try? RecordJSON.encode(RecordJSON.decode(type, from: $0)) }
+  private func noteMissingDigits() throws(ValueLoss) {
+    guard mayRound else { throw ValueLoss.rounding("may have been rounded by a spreadsheet, and lacks digits") }
+    warn("an integer with an exponent was filled with zeros")
   }
 
-  /// A `Date` holds microseconds, but not all nanoseconds.
-  private func noteRounding(ofDate json: [UInt8]) {
-    func fraction(_ text: [UInt8]) -> [UInt8] {
-      let rest: ArraySlice<UInt8> = text.drop { $0 != UInt8(ascii: ".") }.dropFirst()
-      let digits: ArraySlice<UInt8> = rest.prefix(while: NumberSpelling.isDigit)
-      return Array(digits.reversed().drop { $0 == UInt8(ascii: "0") })
+  private func checkRounding(of number: some Collection<UInt8>, as kind: CellKind) throws(ValueLoss) {
+    switch kind {
+    case .integer:
+      if NumberDigits.hidesFraction(Array(number)) { try noteRounding(of: "a number", as: "an integer") }
+    case .real(let type, let exactDigits):
+      guard StoredPrecision.rounds(number: Array(number), as: type, exactDigits: exactDigits) else { return }
+      try noteRounding(of: "a number", as: "a \(type)")
+    default: break
     }
-    guard json.count > #""2026-03-01T12:00:00.123456Z""#.utf8.count, fraction(json).count > 6,
-      let stored: [UInt8] = Self.storedForm(of: json, as: Date.self), fraction(stored) != fraction(json)
-    else { return }
-    warn("a time was rounded, since a Date cannot hold all its digits")
   }
+
+  /// Checks the finished JSON of a field whose kind `hasOwnDecoder`.
+  func checkRounding(within json: ArraySlice<UInt8>, as type: any Codable.Type) throws(ValueLoss) {
+    guard StoredPrecision.rounds(within: Array(json), as: type) else { return }
+    try noteRounding(of: "a value", as: "\(type)")
+  }
+
+  // MARK: texts
 
   private func append(_ text: [UInt8], as kind: CellKind, to json: inout [UInt8]) throws {
     var word: ArraySlice<UInt8> = RowText.trimmed(text[...])
     switch kind {
     case .text: RowText.append(quoting: text, to: &json)
-    case .integer: json += try numbers.json(of: word, isInteger: true, warn: warn)
+    case .integer:
+      let number: ArraySlice<UInt8> = try numbers.json(of: word, isInteger: true) { try noteMissingDigits() }
+      try checkRounding(of: number, as: kind)
+      json += number
     case .real:
-      let number: ArraySlice<UInt8> = try numbers.json(of: word, isInteger: false, warn: warn)
-      noteRounding(of: number, as: kind)
+      let number: ArraySlice<UInt8> = try numbers.json(of: word, isInteger: false)
+      try checkRounding(of: number, as: kind)
       json += number
     case .date:
       let date: [UInt8] = try dates.json(of: word, warn: warn)
-      noteRounding(ofDate: date)
+      if StoredPrecision.rounds(time: date, as: Date.self) { try noteRounding(of: "a time", as: "a Date") }
       json += date
     case .boolean:
       let name: String = String(decoding: word, as: UTF8.self).lowercased()
@@ -237,14 +257,18 @@ struct CellReader {
     RowText.append(quoting: text, to: &quoted)
     guard let type else { return isCSV && text.withUnsafeBytes({ try? JSONDocument($0) }) != nil ? text : quoted }
     if numbers.mark != nil || !numbers.expectsPoint, isNumber(text, wrappedBy: type, quoted: quoted) {
-      return Array(try numbers.json(of: RowText.trimmed(text[...]), isInteger: false, warn: warn))
+      return Array(try numbers.json(of: RowText.trimmed(text[...]), isInteger: false))
     }
     let isNested: Bool = isCSV && (text.first == UInt8(ascii: "{") || text.first == UInt8(ascii: "["))
     let nested: [UInt8] = isNested ? withDeclaredNames(text, as: type) : text
     let forms: [[UInt8]] = isNested ? [nested, quoted] : [quoted, text]
     if let form: [UInt8] = forms.first(where: { Self.decodes($0, as: type) }) { return form }
     if let value = WrittenValue.parse(Array(RowText.trimmed(text[...])), as: type) as? any Encodable {
-      return try RecordJSON.encode(value)
+      let stored: [UInt8] = try RecordJSON.encode(value)
+      let number: [UInt8] = Array(RowText.trimmed(text[...]))
+      let areNumbers: Bool = [number, stored].allSatisfy { Double(String(decoding: $0, as: UTF8.self)) != nil }
+      if areNumbers, !NumberDigits.isSame(number, asStored: stored) { try noteRounding(of: "a number", as: "\(type)") }
+      return stored
     }
     // The decoder names the inner field.
     if isNested, text.withUnsafeBytes({ try? JSONDocument($0) }) != nil { return nested }

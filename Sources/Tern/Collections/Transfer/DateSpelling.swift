@@ -54,7 +54,7 @@ struct DateSpelling {
       return try RecordJSON.encode(word == "infinity" ? Date.distantFuture : .distantPast)
     }
     if !bytes.dropFirst().contains(UInt8(ascii: "-")), let number = Double(word) {
-      return try json(ofUnixTime: number, warn: warn)
+      return try json(ofUnixTime: number, written: bytes, warn: warn)
     }
     // Tern writes years before 0 and after 9999 like this.
     if word.hasSuffix("Z"), word.contains("T"), word.hasPrefix("-") || word.prefix(5).allSatisfy(\.isNumber) {
@@ -69,7 +69,7 @@ struct DateSpelling {
     return Array("\"\(RowText.moment(CivilTime(milliseconds: seconds * 1000), fraction: fraction))\"".utf8)
   }
 
-  private func json(ofUnixTime number: Double, warn: (String) -> Void) throws -> [UInt8] {
+  private func json(ofUnixTime number: Double, written: ArraySlice<UInt8>, warn: (String) -> Void) throws -> [UInt8] {
     guard form == .unix || form == .unixMilliseconds else {
       throw Malformed(
         "is ambiguous, since a number shows neither its unit nor its epoch. In a spreadsheet, format the column as "
@@ -78,8 +78,23 @@ struct DateSpelling {
     let seconds: Double = form == .unix ? number : number / 1000
     guard seconds.magnitude < 1e11 else { throw Malformed("is thousands of years away: check its unit") }
     if (1..<365 * 86_400).contains(seconds) { warn("a number was read as a time in 1970: check its unit") }
+    if let exact: [UInt8] = json(ofUnixDigits: written, number: number) { return exact }
     return try RecordJSON.encode(
       Date(timeIntervalSinceReferenceDate: seconds - Date.timeIntervalBetween1970AndReferenceDate))
+  }
+
+  /// Keeps all digits of the fraction, which a `Double` would change. nil for a number with a sign or an exponent,
+  /// and for a printed `Double`, whose digits beyond microseconds mean nothing.
+  private func json(ofUnixDigits written: ArraySlice<UInt8>, number: Double) -> [UInt8]? {
+    var text = DateText(rest: written)
+    let whole: Int64 = DateText.value(of: text.digits(atMost: 14))
+    var fraction: String = ""
+    if text.skip(".") { fraction = String(decoding: text.digits(atMost: 30), as: UTF8.self) }
+    guard text.rest.isEmpty else { return nil }
+    let seconds: Int64 = form == .unix ? whole : whole / 1000
+    if form == .unixMilliseconds { fraction = String(String(1000 + whole % 1000).dropFirst()) + fraction }
+    if fraction.count > 6, NumberDigits.isSame(Array(written), asStored: Array(number.description.utf8)) { return nil }
+    return Array("\"\(RowText.moment(CivilTime(milliseconds: seconds * 1000), fraction: fraction))\"".utf8)
   }
 
   /// Days since 1970.

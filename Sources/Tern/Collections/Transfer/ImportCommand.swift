@@ -186,6 +186,13 @@ struct ImportCommand {
       case "DECIMAL": converter.cells.numbers.mark = .some(try choice { ["point": Character("."), "comma": ","][$0] })
       case "ZONE": try converter.cells.dates.setZone(word())
       case "RENAME": converter.renames.append((try word(), try word()))
+      case "CURRENCY":
+        let column: String = try word()
+        let currency: String = try word()
+        converter.currencies[column] = currency
+      case "ROUND":
+        let column: String = try word()
+        converter.roundedColumns.insert(column)
       case "NOTATION": notations.append((try word(), try word()))
       case "CSV":
         converter.cells.isCSV = true

@@ -64,8 +64,14 @@ public struct ImportOptions: Sendable {
   public var timeZone: String?
   /// The decimal mark of numbers that are written as text. By default, an ambiguous number makes the import throw.
   public var decimalMark: DecimalMark?
+  /// Maps a name in the imported lines to the currency of its amounts, such as `€` or `EUR`. The field stores only the
+  /// number. An amount with any other currency makes the import throw.
+  public var currencies: [String: String] = [:]
+  /// The names in the imported lines whose numbers and times may be rounded to fit their fields. Any other value that
+  /// would lose digits makes the import throw.
+  public var roundedColumns: Set<String> = []
   /// A closure that is called at the end of the import, once for each warning. A warning names the lines with values
-  /// that were dropped, emptied or rounded. By default, warnings go to the node's log.
+  /// that an option or a default has changed. By default, warnings go to the node's log.
   public var onWarning: (@Sendable (String) -> Void)?
 
   /// Creates the default options.

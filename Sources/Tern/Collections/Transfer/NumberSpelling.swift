@@ -1,50 +1,65 @@
 internal import TernEngine
 
 /// Reads numbers with either decimal mark and with groups of digits. It keeps all digits, and refuses a number that has
-/// two meanings.
+/// two meanings, or a currency that the user has not named.
 struct NumberSpelling {
   /// The decimal mark that the user has named.
   var mark: Character?
   /// Whether `1.234` is a fraction. That holds in JSON and between commas, since spreadsheets with a decimal comma use
   /// other delimiters.
   var expectsPoint: Bool = true
+  /// The currency that the user has named for the column.
+  var currency: String?
   var advice: ImportAdvice = .commandLine
 
   private static let invalid = Malformed("is not a number")
+  /// The signs that stand for only one currency, unlike `$` or `kr`.
+  private static let currencyCodes: [String: String] = [
+    "€": "EUR", "£": "GBP", "₹": "INR", "US$": "USD", "A$": "AUD", "R$": "BRL", "zł": "PLN", "Kč": "CZK", "Ft": "HUF",
+    "円": "JPY",
+  ]
 
   static func isDigit(_ byte: UInt8) -> Bool { byte &- UInt8(ascii: "0") < 10 }
 
-  /// - Parameter warn: hears of a currency, which the number loses
+  /// - Parameter onMissingDigits: is called for an integer such as `1.2E+15`, whose last digits the file lacks
   func json(
-    of bytes: ArraySlice<UInt8>, isInteger: Bool, warn: (String) -> Void
-  ) throws(Malformed) -> ArraySlice<UInt8> {
+    of bytes: ArraySlice<UInt8>, isInteger: Bool, onMissingDigits: () throws -> Void = {}
+  ) throws -> ArraySlice<UInt8> {
     if isJSON(bytes, isInteger: isInteger) { return bytes }
     let amount = try Amount(Substring(decoding: bytes, as: UTF8.self))
-    if let currency: Substring = amount.currency { warn("the currency \(currency) was dropped") }
     var text: Substring = amount.number
     let isNegative: Bool = amount.isNegative
     let exponent: Substring = text.drop { $0 != "e" && $0 != "E" }
     text = text[..<exponent.startIndex]
-    guard exponent.isEmpty || Int(exponent.dropFirst()) != nil, text.utf8.contains(where: Self.isDigit) else {
-      throw Self.invalid
-    }
-    if isInteger, !exponent.isEmpty {
-      throw Malformed("may have been rounded by a spreadsheet: write all of its digits")
-    }
+    guard let power: Int = exponent.isEmpty ? 0 : Int(exponent.dropFirst()), text.utf8.contains(where: Self.isDigit)
+    else { throw Self.invalid }
+    // Scientific notation has no groups of digits, so its mark is not ambiguous.
     let mark: Character? =
-      if let named: Character = self.mark { named } else {
+      if let named: Character = self.mark {
+        named
+      } else if exponent.isEmpty {
         try decimalMark(in: text, mayBeGrouped: isInteger || amount.currency != nil)
+      } else {
+        text.last(where: { $0 == "." || $0 == "," })
       }
     let whole: Substring = text.prefix { $0 != mark }
     let fraction: Substring = text[whole.endIndex...].dropFirst()
     guard let digits: Substring = Self.ungrouped(whole)?.drop(while: { $0 == "0" }),
-      fraction.utf8.allSatisfy(Self.isDigit)
+      fraction.utf8.allSatisfy(Self.isDigit), exponent.isEmpty || whole.utf8.allSatisfy(Self.isDigit)
     else {
       throw self.mark.map { Malformed("is not a number with the decimal mark '\($0)'") } ?? Self.invalid
     }
+    if let found: Substring = amount.currency { try check(currency: String(found)) }
+    if isInteger, power > fraction.count { try onMissingDigits() }
     return ArraySlice(
       "\(isNegative ? "-" : "")\(digits.isEmpty ? "0" : digits)\(fraction.isEmpty ? "" : ".")\(fraction)\(exponent)"
         .utf8)
+  }
+
+  private func check(currency found: String) throws(ValueLoss) {
+    guard let named: String = currency else { throw ValueLoss.currency(found) }
+    let isNamed: Bool = Self.currencyCodes[found, default: found] == Self.currencyCodes[named, default: named]
+    guard isNamed else { throw ValueLoss.otherCurrency(named: readable(named.utf8)) }
   }
 
   /// A shortcut for the usual numbers.

@@ -127,9 +127,11 @@ extension RecordSchema: ImportingSchema {
       try? RecordJSON.decode(Value.self, from: bytes, hasUnknownFields: &hasUnknownFields)
     }
     if decoded == nil, matched == nil {
-      do { return try insertWithNewID(json, expiringIn: lifetime, &batch, in: db) } catch
-        where batch.existing == .update
-      {
+      do {
+        let key: Bytes = try insertWithNewID(json, expiringIn: lifetime, &batch, in: db)
+        if row.hasNestedObjects || row.isStored { try addUnknownFields(of: row, toRecordAt: key, in: db) }
+        return .added(key)
+      } catch  where batch.existing == .update {
         if let error = error as? TernError, error.code != .notConvertible { throw error }
         throw Malformed("the row matches no record, and cannot be added as a new one: \(RecordJSON.explain(error))")
       }
@@ -149,7 +151,10 @@ extension RecordSchema: ImportingSchema {
     let updated: Value? = rule == .update ? matched : nil
     // The members of this JSON that the type does not know are stored with the record.
     let sourceOfUnknownFields: Bytes? = updated != nil ? old : hasUnknownFields ? Bytes(json) : nil
-    let stored: Bytes = try encode(record, at: key, final: versions.final(for: db), replacing: sourceOfUnknownFields)
+    var stored: Bytes = try encode(record, at: key, final: versions.final(for: db), replacing: sourceOfUnknownFields)
+    if updated != nil, hasUnknownFields {
+      stored = try encode(record, at: key, final: versions.final(for: db), replacing: row.overlaid(on: stored))
+    }
     try checkReferences(of: record, storedAs: stored, at: key, before: updated, line: row.line, &batch, in: db)
     if let old, old != stored {
       warnOfLostFields(of: old, at: key, becoming: record, by: row, &batch)
@@ -218,14 +223,27 @@ extension RecordSchema: ImportingSchema {
   /// Generates the missing id, or explains why the JSON is no record.
   private func insertWithNewID(
     _ json: [UInt8], expiringIn lifetime: Duration?, _ batch: inout ImportBatch, in db: borrowing Writer
-  ) throws -> ImportedRow {
+  ) throws -> Bytes {
     batch.raiseCounter(in: db)
     let key: Bytes = try Node.result(try store(json, as: .insert, in: db))
     if let id: [UInt8] = key.withKeyspaceBytes(layout.id), let use: IDUse = idUse(of: Key(id: id, name: key)) {
       batch.firstNewID = min(batch.firstNewID ?? .max, use.last)
     }
     if let lifetime { _ = db.expire(key, in: lifetime) } else { batch.lastKey = key }
-    return .added(key)
+    return key
+  }
+
+  /// An insert stores only the fields that the type declares.
+  private func addUnknownFields(of row: RowConverter.Row, toRecordAt name: Bytes, in db: borrowing Writer) throws {
+    guard row.version == version, unknownFieldPath(in: row.json) != nil,
+      let inserted: Bytes = try db.get(name, as: Bytes.self), let id: [UInt8] = name.withKeyspaceBytes(layout.id)
+    else { return }
+    let record: Value = try decode(inserted.array, id: id)
+    let key = Key(id: id, name: name)
+    let stored: Bytes = try encode(
+      record, at: key, final: versions.final(for: db), replacing: row.overlaid(on: inserted))
+    try db.check(record, stored, at: key, old: record, self)
+    try db.replace(name, stored)
   }
 
   private func checkNotGenerated(_ key: Key, by batch: ImportBatch, in db: borrowing Writer) throws(Malformed) {

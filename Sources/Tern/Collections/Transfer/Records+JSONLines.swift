@@ -94,6 +94,8 @@ extension TernRecords {
     if let name: String = options.matchedField { rules.match = try schema.match(forField: name) }
     converter.listsFields = rules.existing != .refuse || rules.match != nil
     converter.renames = options.ignoredColumns.map { ($0, "") } + options.renamedColumns.map { ($0.key, $0.value) }
+    converter.currencies = options.currencies
+    converter.roundedColumns = options.roundedColumns
     converter.cells.numbers.mark = options.decimalMark?.character
     converter.cells.dates.form = options.dates?.form
     if let zone: String = options.timeZone { try converter.cells.dates.setZone(zone) }

@@ -25,12 +25,23 @@ struct RowConverter {
     var idField: String?
     /// They may have members that the type does not know. That is no surprise in a stored record, so it is false there.
     var hasNestedObjects: Bool = false
+    /// It names its version, so it keeps the fields that the type does not know.
+    var isStored: Bool = false
     /// What has happened to its values.
     var warnings: [String] = []
 
     /// nil if the field is missing or null.
     func value(of field: String) -> ArraySlice<UInt8>? {
       RowText.members(of: json).first { $0.name == field && !$0.value.elementsEqual("null".utf8) }?.value
+    }
+
+    /// A stored record's JSON, in which this row's members replace those of the same name.
+    func overlaid(on stored: Bytes) -> Bytes {
+      let own: [(name: String, value: ArraySlice<UInt8>)] = RowText.members(of: json)
+      let others: [(name: String, value: ArraySlice<UInt8>)] = RowText.members(of: stored.array).filter { other in
+        !own.contains { $0.name == other.name }
+      }
+      return Bytes(RowText.object(of: others + own))
     }
   }
 
@@ -42,17 +53,28 @@ struct RowConverter {
   private struct Field {
     let column: RecordColumn
     let kind: CellKind
+    /// The field's type if its kind `hasOwnDecoder`.
+    let opaqueType: (any Codable.Type)?
     /// `"name":`
     let key: [UInt8]
     /// The number of the latest row that had it.
     var seenIn: Int = 0
   }
 
+  /// Texts that people and programs write for a missing value, in lower case.
+  private static let placeholders: Set<String> = [
+    "n/a", "#n/a", "na", "n.a.", "nan", "null", "nil", "none", "-", "--", "\u{2013}", "\u{2014}", "?",
+  ]
+
   var cells: CellReader = CellReader()
   /// An empty field drops the column.
   var renames: [(column: String, field: String)] = []
   /// Readers for the columns whose own cells have shown their notation.
   var columnReaders: [String: CellReader] = [:]
+  /// The currency that the user has named for each column.
+  var currencies: [String: String] = [:]
+  /// The columns whose numbers and times may be rounded.
+  var roundedColumns: Set<String> = []
   /// Whether rows get their `namedFields`, which only matter for records that exist.
   var listsFields: Bool = false
   private let advice: ImportAdvice
@@ -68,7 +90,9 @@ struct RowConverter {
     fields = schema.columns.map { column in
       var key: [UInt8] = []
       RowText.append(quoting: Array(column.name.utf8), to: &key)
-      return Field(column: column, kind: CellKind(column.type), key: key + ":".utf8)
+      let kind = CellKind(column.type)
+      let opaqueType: (any Codable.Type)? = kind.hasOwnDecoder ? column.type as? any Codable.Type : nil
+      return Field(column: column, kind: kind, opaqueType: opaqueType, key: key + ":".utf8)
     }
     idField = fields.first { $0.column.property == "id" }?.column.name
     cells.dates.advice = advice
@@ -107,8 +131,7 @@ struct RowConverter {
         else { break }
         throw Malformed("the row does not have version \(version) of the type: only JSON lines can be migrated")
       case .field(let number) where !isStored || renames.contains(where: { $0.column == name }):
-        let reader: CellReader = columnReaders.isEmpty ? cells : columnReaders[name] ?? cells
-        try append(member, of: document, toField: number, using: reader, in: &row)
+        try append(member, of: document, toField: number, using: reader(forColumn: name), in: &row)
       case .field, .unknown:
         guard isStored else { throw unknown(readable(name.utf8)) }
         if listsFields { row.namedFields.append(name) }
@@ -117,11 +140,19 @@ struct RowConverter {
       }
     }
     row.hasNestedObjects = cells.remarks.hasNestedObjects && !isStored
+    row.isStored = isStored
     row.version = isStored ? try document.version(at: 0) : version
     if row.version != 1 { row.json += "\"\(VersionField.key)\":\(row.version)".utf8 }
     if row.json.last == UInt8(ascii: ",") { row.json.removeLast() }
     row.json.append(UInt8(ascii: "}"))
     return row
+  }
+
+  private func reader(forColumn name: String) -> CellReader {
+    var reader: CellReader = columnReaders.isEmpty ? cells : columnReaders[name] ?? cells
+    if !currencies.isEmpty { reader.numbers.currency = currencies[name] }
+    if !roundedColumns.isEmpty { reader.mayRound = roundedColumns.contains(name) }
+    return reader
   }
 
   private mutating func append(
@@ -142,18 +173,38 @@ struct RowConverter {
       row.json += value.utf8
     } else {
       row.json += field.key
-      do { try reader.append(member, of: document, as: field.kind, to: &row.json) } catch let error as Malformed {
-        let text: [UInt8] =
-          (try? Array(document.value(String.self, at: member).utf8)) ?? Array(document.text(at: member))
+      let start: Int = row.json.count
+      do {
+        try reader.append(member, of: document, as: field.kind, to: &row.json)
+        if let type: any Codable.Type = field.opaqueType {
+          try reader.checkRounding(within: row.json[start...], as: type)
+        }
+      } catch let loss as ValueLoss {
+        let explanation: String = loss.explanation(column: readable(document.name(of: member).utf8), advice: advice)
+        throw Malformed("\(name): '\(readable(Self.text(of: member, in: document)))' \(explanation)")
+      } catch let error as Malformed {
+        let text: [UInt8] = Self.text(of: member, in: document)
         // PostgreSQL prints this for the null of a JSON column.
         guard cells.isCSV, field.column.isOptional, field.kind.mayBeJSON, text.elementsEqual("null".utf8) else {
-          throw Malformed("\(field.column.name): '\(readable(text))' \(error)")
+          throw Malformed("\(name): '\(readable(text))' \(error)\(nullAdvice(for: text, in: field))")
         }
         row.json += text
       }
       while let text: String = reader.remarks.texts.popLast() { row.warnings.append("\(name): \(text)") }
     }
     row.json.append(UInt8(ascii: ","))
+  }
+
+  private static func text(of member: Int, in document: JSONDocument) -> [UInt8] {
+    (try? Array(document.value(String.self, at: member).utf8)) ?? Array(document.text(at: member))
+  }
+
+  /// Names the option for a cell such as `N/A`. Empty for any other cell.
+  private func nullAdvice(for text: [UInt8], in field: Field) -> String {
+    let word = String(decoding: text, as: UTF8.self)
+    let mayBeMissing: Bool = field.column.isOptional || field.column.hasDefault
+    guard cells.isCSV, mayBeMissing, Self.placeholders.contains(word.lowercased()) else { return "" }
+    return "; if it means that there is no value, add --null \(ShellWord.quoted(word))"
   }
 
   private func isBlank(_ member: Int, of document: JSONDocument) -> Bool {
