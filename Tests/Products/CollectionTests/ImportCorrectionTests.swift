@@ -160,8 +160,7 @@ import Testing
     let others = (0..<rowCount).map { "\($0 + 100),n,\(rowCount + 99)\n" }.joined()
     let outcome = try office.load("id,full_name,boss\n4,a,5\n5,b,98\n" + others)
     #expect(outcome.hasPrefix("line 3: 'clerk:5' refers to 'clerk:98'") && !outcome.contains("clerk:3"), "\(outcome)")
-    let options = rowCount == 0 ? "" : "--restart --existing replace"
-    #expect(try office.load("id,full_name,boss\n4,a,5\n5,b,4\n" + others, options: options) == "ok")
+    #expect(try office.load("id,full_name,boss\n4,a,5\n5,b,4\n" + others) == "ok")
     #expect(try office.node.standalone().keys(pattern: "__tern:once:import:*") == [])
   }
 

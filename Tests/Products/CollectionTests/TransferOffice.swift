@@ -76,11 +76,16 @@ final class Office: TransferServer {
   func reconnect(to leader: TernWire.ServerAddress?) {}
 
   /// The error, or "ok".
-  func load(_ file: String, into collection: String = "clerk", options: String = "") throws -> String {
-    var rest = Array(file.utf8)
+  func load(_ file: String, into collection: String = "clerk", options: String = "", isPipe: Bool = true) throws
+    -> String
+  {
+    func source() -> ChunkSource {
+      var rest = Array(file.utf8)
+      return { exchange(&rest, with: []) }
+    }
     let words = [collection, "-"] + options.split(separator: " ").map(String.init)
     var work = CollectionImport(try TransferOptions(words, isImport: true), to: self) { _, _ in }
-    do { try work.run { exchange(&rest, with: []) } } catch { return "\(error)" }
+    do { try work.run(source(), reopen: isPipe ? nil : { source() }) } catch { return "\(error)" }
     absentColumns = work.absentColumns
     warnings = work.warnings
     counts = [work.importedRecords, work.changedRecords, work.skippedRows]

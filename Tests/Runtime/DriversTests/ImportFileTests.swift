@@ -117,6 +117,20 @@ import Testing
     #expect(try rows(first, "--format", "copy") == [#"1 {"x":"a\nb"}"#])
   }
 
+  @Test func `a pipe can be read twice, also beyond the part that stays in memory`() throws {
+    let bytes = (0..<200_000).map { UInt8($0 % 251) }
+    var rest = bytes[...]
+    let pipe = RecordedPipe({ (0..<999).compactMap { _ in rest.popFirst() } }, memoryBytesMax: 5000)
+    func read(_ source: ChunkSource, atLeast count: Int = .max) throws -> [UInt8] {
+      var all: [UInt8] = []
+      while all.count < count, case let chunk = try source(), !chunk.isEmpty { all += chunk }
+      return all
+    }
+    #expect(try bytes.starts(with: read(pipe.reader(), atLeast: 100_000)))
+    pipe.stopRecording()
+    #expect(try read(pipe.reader()) == bytes)
+  }
+
   @Test func `a column of JSON may have line breaks`() throws {
     #expect(try rows("{\"x\":{\n\"y\":\"}\"}\n}\n{}") == [#"1 {"x":{ "y":"}"} }"#, "4 {}"])
   }

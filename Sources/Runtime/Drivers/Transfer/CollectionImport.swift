@@ -7,6 +7,9 @@ internal import TernNode
 /// that continues from there. So batches can be sent ahead and sent again, and a later run skips exactly the rows that
 /// were committed. The import is named after its first row, which lets it continue from a pipe, on another machine, and
 /// after a bad row was corrected.
+///
+/// A row may refer to a row of a later batch. An import that stopped between the two would leave a broken reference, so
+/// a collection that refers to itself gets a first pass, which stores nothing.
 package struct CollectionImport {
   private struct Position {
     var rows: Int = 0
@@ -20,6 +23,13 @@ package struct CollectionImport {
       if !meaning.isEmpty { hash ^= Array(meaning.utf8).withUnsafeBytes(XXH3.hash) }
       hash = hash &* 0x9E37_79B9_7F4A_7C15 &+ row.withUnsafeBytes(XXH3.hash)
     }
+  }
+
+  private struct Batch {
+    /// The line of each row.
+    var lines: [Int] = []
+    /// The options, and the line and the JSON of each row.
+    var arguments: [[UInt8]] = []
   }
 
   private struct Flight {
@@ -90,7 +100,9 @@ package struct CollectionImport {
   /// - Parameter reopen: gives another reader of the same file; nil for a pipe
   package mutating func run(_ source: @escaping ChunkSource, reopen: (() -> ChunkSource)? = nil) throws {
     let fields: [DeclaredField] = try server.fields(of: options.collection)
-    let file: any ImportRows = try ImportFile.rows(of: source, reopen: reopen, options: options, fields: fields)
+    let pipe: RecordedPipe? = reopen == nil ? RecordedPipe(source) : nil
+    let file: any ImportRows = try ImportFile.rows(
+      of: pipe?.reader() ?? source, reopen: reopen, options: options, fields: fields)
     let table: CSVTable? = (file as? TableRows)?.table
     headerLine = table?.headerLine ?? 1
     try checkRenames(against: table)
@@ -103,7 +115,16 @@ package struct CollectionImport {
     var row: [UInt8]? = try file.next()
     guard let name: UInt64 = row?.withUnsafeBytes(XXH3.hash) else { return }
     command = ["RECORDS", "IMPORT", options.collection, String(name, radix: 16)]
-    try resume(file, at: &row)
+    try readMark()
+    let needsFirstPass: Bool = number("refers-to-itself") > 0 && !options.rules.contains("DEFER")
+    if !needsFirstPass { pipe?.stopRecording() }
+    // A copy has its own position, so the first pass forms the same batches without moving this import.
+    var trial: CollectionImport = self
+    try skipStoredRows(of: file, at: &row)
+    if needsFirstPass, let again: ChunkSource = pipe?.reader() ?? reopen?() {
+      try trial.check(try ImportFile.rows(of: again, reopen: reopen, options: options, fields: fields))
+      pipe?.stopRecording()
+    }
     while row != nil {
       do { flights.append(try sendBatch(of: file, from: &row)) } catch {
         // An earlier line may be bad, too.
@@ -145,7 +166,7 @@ package struct CollectionImport {
     absentColumns.removeAll(where: present.contains)
   }
 
-  private mutating func resume(_ file: any ImportRows, at row: inout [UInt8]?) throws {
+  private mutating func readMark() throws(Malformed) {
     mark = try ask("STATUS")
     if options.restarts {
       abandonedFirstID = mark["first-id"]?.integerValue ?? mark["other-first-id"]?.integerValue
@@ -156,6 +177,9 @@ package struct CollectionImport {
           + "corrects that one, delete those records. Then add --restart")
     }
     resumedRows = committedRows
+  }
+
+  private mutating func skipStoredRows(of file: any ImportRows, at row: inout [UInt8]?) throws {
     while position.rows < resumedRows, let done: [UInt8] = row {
       try jsonNotations?.examine(done, line: file.line)
       pass(done, of: file)
@@ -172,31 +196,42 @@ package struct CollectionImport {
     )
   }
 
-  private mutating func sendBatch(of file: any ImportRows, from row: inout [UInt8]?) throws -> Flight {
-    let start: Position = position
+  private mutating func takeBatch(of file: any ImportRows, from row: inout [UInt8]?) throws -> Batch {
+    var batch = Batch()
     var rows: [[UInt8]] = []
-    var lines: [Int] = []
     var bytes: Int = 0
-    while let next: [UInt8] = row, lines.count < Self.batchRowsMax, bytes < Self.batchBytesMax {
+    while let next: [UInt8] = row, batch.lines.count < Self.batchRowsMax, bytes < Self.batchBytesMax {
       try jsonNotations?.examine(next, line: file.line)
-      lines.append(file.line)
+      batch.lines.append(file.line)
       rows.append(Array(String(file.line).utf8))
       rows.append(try sendable(next, line: file.line))
       bytes += next.count
       pass(next, of: file)
       row = try file.next()
     }
+    let rules: [String] = options.rules + options.columnRules + file.rules + ["ROWS"]
+    batch.arguments = rules.map { Array($0.utf8) } + rows
+    return batch
+  }
+
+  private func request(_ words: [String], for batch: Batch) -> [UInt8] {
+    let head: [[UInt8]] = (command + words).map { Array($0.utf8) }
+    return RESPCommand.encode(head + batch.arguments)
+  }
+
+  private mutating func sendBatch(of file: any ImportRows, from row: inout [UInt8]?) throws -> Flight {
+    let start: Position = position
+    let batch: Batch = try takeBatch(of: file, from: &row)
     // If one batch is the whole file, a broken reference undoes it.
     let extent: [String] = start.rows == 0 && row == nil ? ["WHOLE"] : []
-    let rules: [String] = options.rules + options.columnRules + file.rules + extent
     guard mark["keys"] != nil else {
       throw Malformed(
         "the program runs Tern 0.6.0 or earlier, which this tool (\(TernVersion.current)) does not support. "
           + "Upgrade the program")
     }
-    let words: [[String]] = [command, ["AFTER"], start.words, [String(position.hash)], rules, ["ROWS"]]
-    let request: [UInt8] = RESPCommand.encode(words.joined().map { Array($0.utf8) } + rows)
-    return Flight(request: request, fileOffset: file.offset, lines: lines, wait: server.send(request))
+    let words: [[String]] = [["AFTER"], start.words, [String(position.hash)], extent]
+    let encoded: [UInt8] = request(Array(words.joined()), for: batch)
+    return Flight(request: encoded, fileOffset: file.offset, lines: batch.lines, wait: server.send(encoded))
   }
 
   /// Spares the running program a row that cannot become a record. An ignored column may have any length.
@@ -233,7 +268,44 @@ package struct CollectionImport {
     }
   }
 
-  /// Rows may refer to later rows, so these references can only be checked at the end.
+  // MARK: references to later rows
+
+  /// The first pass. Throws if storing the file would leave a reference to a missing record.
+  ///
+  /// It ends at a bad row that splits no reference. The second pass then stores the batches before that row, and
+  /// reports it, as for any other collection.
+  private mutating func check(_ file: any ImportRows) throws {
+    var row: [UInt8]? = try file.next()
+    try skipStoredRows(of: file, at: &row)
+    var ledger = ReferenceLedger(refusesRepeatedIDs: options.existing == "refuse")
+    while row != nil {
+      let splitsReferences: Bool = ledger.hasOpenReferences
+      guard let problem: Malformed = try firstProblem(inNextBatchOf: file, from: &row, &ledger) else { continue }
+      guard splitsReferences else { return }
+      throw problem
+    }
+    guard ledger.hasOpenReferences else { return }
+    let remedy: String = "Add the missing rows with their ids, or correct these references."
+    throw Malformed((ledger.problems.prefix(Self.problemsMax) + [remedy]).joined(separator: "\n"))
+  }
+
+  /// The error for the batch's first bad row; nil if it has none. It throws all other failures.
+  private mutating func firstProblem(
+    inNextBatchOf file: any ImportRows, from row: inout [UInt8]?, _ ledger: inout ReferenceLedger
+  ) throws -> Malformed? {
+    let isFirst: Bool = position.rows == 0
+    let batch: Batch
+    do { batch = try takeBatch(of: file, from: &row) } catch let error as Malformed { return error }
+    // One transaction stores the whole file, or nothing.
+    if isFirst, row == nil { return nil }
+    let reply: RESPValue = try server.reply(to: request(["CHECK"], for: batch))
+    for (line, findings) in zip(batch.lines, reply["rows"]?.elements ?? []) {
+      do { try ledger.add(findings, line: line) } catch { return error }
+    }
+    return reply["problem"]?.text.map { Malformed($0) }
+  }
+
+  /// Finds the references that an earlier run has left open, or that another writer has broken since the first pass.
   private func checkReferences() throws(Malformed) {
     var problems: [String] = []
     var start: Int64? = 0

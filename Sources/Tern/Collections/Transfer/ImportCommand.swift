@@ -55,11 +55,14 @@ struct ImportCommand {
       }
       let verb: String = try command.word().uppercased()
       if verb == "REFERENCES" { return try command.checkReferences(in: db) }
+      if verb == "CHECK" { return try command.checkRows(in: db) }
       let mark: Mark = try command.perform(verb, in: db)
       var isGone: Bool = false
       if let key: Bytes = mark.lastKey { isGone = !db.exists(key) }
       let otherFirstID: Int? = verb == "STATUS" ? try db.get(command.unfinishedKey, as: Int.self) : nil
+      let refersToItself: Bool = schema.referredCollections.contains(schema.layout.name)
       return .named([
+        "refers-to-itself": .integer(refersToItself ? 1 : 0),
         "first-id": mark.firstNewID.map { .integer(Int64($0)) },
         "other-first-id": otherFirstID.map { .integer(Int64($0)) },
         "rows": .integer(Int64(mark.rows)), "hash": .words(mark.hash), "skipped": .integer(Int64(mark.skipped)),
@@ -89,8 +92,7 @@ struct ImportCommand {
     }
     let (before, after): (String, String) = (try word(), try word())
     try readOptions()
-    let count: Int = (call.count - position) / 2
-    guard (1...Self.rowsMax).contains(count) else { throw CommandError("ERR a batch has 1 to \(Self.rowsMax) rows") }
+    let count: Int = try rowCount()
     // The batch was sent again after its reply was lost.
     if mark.rows >= start + count { return mark }
     guard mark.rows == start, mark.hash == before else {
@@ -99,7 +101,12 @@ struct ImportCommand {
     }
     batch.firstNewID = mark.firstNewID
     batch.warnings = mark.warnings ?? ImportWarnings()
-    while position < call.count { note(try storeRow(in: db), in: &mark) }
+    while position < call.count {
+      let line: Int = try lineOfNextRow()
+      do { note(try storeRow(line: line, in: db), in: &mark) } catch {
+        throw CommandError("ERR \(try Self.problem(error, inLine: line))")
+      }
+    }
     batch.raiseCounter(in: db)
     try settleDeferredRows(&mark, in: db)
     mark.rows += count
@@ -112,16 +119,39 @@ struct ImportCommand {
     return mark
   }
 
-  private mutating func storeRow(in db: borrowing Writer) throws -> ImportedRow {
-    guard let line = Int(try word()), position < call.count else { throw CommandError.syntax }
-    position += 1
-    do {
-      let row: RowConverter.Row = try converter.convert(call[position - 1].buffer, lineNumber: line)
-      return try schema.store(row, &batch, in: db)
-    } catch {
-      if (error as? TernError)?.code == .loading { throw error }
-      throw CommandError("ERR \(TernError(inLine: line, error).message)")
+  /// The first pass over a batch, which stores nothing. It replies with the findings for each row, up to the first bad
+  /// row. That row's problem is not an error reply, so that the tool can tell it from a failure of the server.
+  private mutating func checkRows(in db: borrowing Writer) throws -> RESPValue {
+    try readOptions()
+    _ = try rowCount()
+    batch.isFirstPass = true
+    var rows: [RESPValue] = []
+    while position < call.count {
+      let line: Int = try lineOfNextRow()
+      do {
+        if case .checked(let findings) = try storeRow(line: line, in: db) {
+          rows.append(findings.reply(line: line))
+        } else {
+          rows.append(.null)
+        }
+      } catch {
+        let problem: String = try Self.problem(error, inLine: line)
+        return .named(["rows": .array(rows), "problem": .words(problem)])
+      }
     }
+    return .named(["rows": .array(rows)])
+  }
+
+  private mutating func storeRow(line: Int, in db: borrowing Writer) throws -> ImportedRow {
+    position += 1
+    let row: RowConverter.Row = try converter.convert(call[position - 1].buffer, lineNumber: line)
+    return try schema.store(row, &batch, in: db)
+  }
+
+  /// The message for a bad row. Throws the error again if it only means that the tool should wait.
+  private static func problem(_ error: any Error, inLine line: Int) throws -> String {
+    if (error as? TernError)?.code == .loading { throw error }
+    return TernError(inLine: line, error).message
   }
 
   private mutating func note(_ row: ImportedRow, in mark: inout Mark) {
@@ -135,6 +165,7 @@ struct ImportCommand {
       key = name
       mark.skipped &+= 1
     case .expired: mark.skipped &+= 1
+    case .checked: break
     }
     guard batch.existing != .refuse else { return }
     keyHashes.append(key.map { .integer(Int64(bitPattern: $0.withKeyspaceBytes(XXH3.hash))) } ?? .null)
@@ -215,6 +246,18 @@ struct ImportCommand {
     default: throw .syntax
     }
     return reader
+  }
+
+  private func rowCount() throws(CommandError) -> Int {
+    let count: Int = (call.count - position) / 2
+    guard (1...Self.rowsMax).contains(count) else { throw CommandError("ERR a batch has 1 to \(Self.rowsMax) rows") }
+    return count
+  }
+
+  /// Throws unless a row follows the number.
+  private mutating func lineOfNextRow() throws(CommandError) -> Int {
+    guard let line = Int(try word()), position < call.count else { throw .syntax }
+    return line
   }
 
   private mutating func word() throws(CommandError) -> String {

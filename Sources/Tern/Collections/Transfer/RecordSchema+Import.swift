@@ -9,7 +9,7 @@ enum ExistingRecordRule: String { case refuse, skip, replace, update }
 struct ImportBatch {
   enum References {
     case checked
-    /// A row may refer to a later row. The importer checks these references at its end.
+    /// A row may refer to a later row. The importer checks these references in a first pass, and again at its end.
     case deferredWithinCollection
     case deferred
   }
@@ -18,6 +18,8 @@ struct ImportBatch {
   /// The unique field by which a row finds its record; nil for the id.
   var match: (column: String, field: InspectedField)?
   var references: References = .checked
+  /// Rows are checked, but not stored.
+  var isFirstPass: Bool = false
   var advice: ImportAdvice = .commandLine
   /// The lowest id that this import has generated, also in earlier transactions.
   var firstNewID: Int?
@@ -41,11 +43,13 @@ enum ImportedRow {
   case changed(Bytes)
   case skipped(Bytes)
   case expired
+  /// The first pass would store it.
+  case checked(RowFindings)
 
   var key: Bytes? {
     switch self {
     case .added(let key), .changed(let key), .skipped(let key): key
-    case .expired: nil
+    case .expired, .checked: nil
     }
   }
 }
@@ -69,6 +73,7 @@ extension RecordSchema: ImportingSchema {
     }
     let outcome: ImportedRow = try store(row, expiringIn: lifetime, &batch, in: db)
     if case .skipped = outcome { return outcome }
+    if batch.isFirstPass { return outcome }
     for text in row.warnings { batch.warnings.add(text, line: row.line) }
     if row.hasNestedObjects, let path: String = unknownFieldPath(in: row.json) {
       batch.warnings.add("\(path): the type has no such field, so the program cannot read it", line: row.line)
@@ -128,6 +133,7 @@ extension RecordSchema: ImportingSchema {
     }
     if decoded == nil, matched == nil {
       do {
+        if batch.isFirstPass { return .checked(try RowFindings(withoutID: json, self, batch, in: db)) }
         let key: Bytes = try insertWithNewID(json, expiringIn: lifetime, &batch, in: db)
         if row.hasNestedObjects || row.isStored { try addUnknownFields(of: row, toRecordAt: key, in: db) }
         return .added(key)
@@ -154,6 +160,9 @@ extension RecordSchema: ImportingSchema {
     var stored: Bytes = try encode(record, at: key, final: versions.final(for: db), replacing: sourceOfUnknownFields)
     if updated != nil, hasUnknownFields {
       stored = try encode(record, at: key, final: versions.final(for: db), replacing: row.overlaid(on: stored))
+    }
+    if batch.isFirstPass {
+      return .checked(try RowFindings(of: record, storedAs: stored, at: key, before: updated, self, batch, in: db))
     }
     try checkReferences(of: record, storedAs: stored, at: key, before: updated, line: row.line, &batch, in: db)
     if let old, old != stored {
