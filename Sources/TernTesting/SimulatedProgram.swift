@@ -58,6 +58,7 @@ public struct SimulatedProgram: Sendable {
   func install(in core: NodeCore, for cluster: SimulatedCluster) {
     for definition in definitions(for: cluster) { _ = try? core.engine.register(definition) }
     ReplicatedOnceIDs.install(in: core)
+    CatalogKeeper.install(in: core)
     for collection in collections { collection.declare(core.engine) }
   }
 

@@ -18,7 +18,8 @@ struct TargetKeys {
     case index(RecordPlacement, bucket: Int)
     /// A layout, or the note of unindexed records.
     case note([UInt8])
-    /// The mirror's other keys on either side, and clients' revoked tokens.
+    /// The mirror's other keys on either side, clients' revoked tokens, and the node's receipts and catalog. With the
+    /// catalog, a target that runs Tern would refuse the records, as it lacks their types.
     case ignored
   }
 
@@ -54,7 +55,9 @@ struct TargetKeys {
   }
 
   func role(of key: MirrorKey) -> Role {
+    if key.name.starts(with: OwnKey.receiptPrefix) { return .ignored }
     guard key.database == 0 else { return .plain }
+    if key.name == OwnKey.catalogKey { return .ignored }
     if key.name == Checkpoint.key || key.name == NodeCore.relocationKey || key.name == Relocation.recordKey {
       return .ignored
     }

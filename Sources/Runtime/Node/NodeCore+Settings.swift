@@ -8,7 +8,6 @@ extension NodeCore {
   /// Copies every setting to the component that uses it. Called at the start and after CONFIG SET.
   func applySettings() {
     configuration.apply(to: engine, memoryLimit: memoryLimit, isReplica: isReplica, offersQuorum: quorum != nil)
-    engine.derived.checks.enforceRules(configuration.ternRecordRules, in: engine)
     (holding.limits, clientLimit.clientsMax) = (configuration.clientOutputBufferLimits, configuration.maxclients)
     persistence.stopsWritesOnError = configuration.stopWritesOnBgsaveError
     persistence.savePoints = configuration.savePoints
@@ -84,6 +83,7 @@ extension NodeCore {
       engine.settings.role = role
       ties.update(from: self)
       applyMemoryLimit()
+      engine.derived.checks.lookForCatalog(in: engine)
     }
     let address = upstream.primary
     if engine.settings.primary != address { engine.settings.primary = address }

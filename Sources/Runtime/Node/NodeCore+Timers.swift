@@ -113,6 +113,7 @@ extension NodeCore {
     housekeeping.closeIdleClients(after: configuration.timeout, besides: replicas, now: now)
     housekeeping.measure(process, memoryBudget, configuration, now: now)
     loadHostLibrariesIfLeading()
+    tickCatalog()
     checkDataInvariants()
   }
 }

@@ -220,7 +220,6 @@ package struct Configuration: Sendable {
   /// `port` or `host:port` of the web console; empty: there is none. See `ServerAddress(console:)`.
   package var ternConsole = ""
   package var ternConsoleWrites = false
-  package var ternRecordRules: Bool = false
   package var ternAofChecksums: Bool = true
   /// Bytes of replaced and damaged files that are kept.
   package var ternAsideSize: Int = 1 << 30

@@ -210,7 +210,8 @@ extension Directive {
     .bool("tern-aof-checksums", \.ternAofChecksums, .immutable),
     .integer("tern-aside-size", \.ternAsideSize, natural64, in: .memory),
     .integer("tern-check-interval", \.ternCheckInterval, natural32),
-    .bool("tern-record-rules", \.ternRecordRules),
+    // The rules always hold. The manual of 0.7.0 told programs to state this line, so it must not stop their start.
+    .ignoredBool("tern-record-rules", default: true),
     .integer("tern-check-rate", \.ternCheckRate, natural64, in: .memory),
     // A client must not choose where data go, or which program runs.
     .string("tern-backup-dir", \.backup.directory, .immutable),

@@ -106,9 +106,10 @@ extension Engine {
 
   /// The counts of the databases that have keys.
   package var keyCounts: [KeyCounts] {
-    tables.indices.filter { tables[$0].count > 0 }.map {
+    tables.indices.filter { database($0).checked.listedCount > 0 }.map {
       KeyCounts(
-        database: $0, keys: tables[$0].count, expiring: tables[$0].expiryCount, timedHashes: tables[$0].timedHashCount)
+        database: $0, keys: database($0).checked.listedCount, expiring: tables[$0].expiryCount,
+        timedHashes: tables[$0].timedHashCount)
     }
   }
 

@@ -65,6 +65,10 @@ package final class Engine {
     var random: RandomSource
     /// The `DerivedData.bit` of each followed prefix.
     var followedKeys: UInt64 = 0 { didSet { observe() } }
+    /// The `DerivedData.bit` of each collection that has rules, or that references lead to.
+    var ruledKeys: UInt64 = 0
+    /// The `DerivedData.bit` of each collection in which clients must not leave unreadable records.
+    var guardedKeys: UInt64 = 0
     /// See `ChangeRecorder`.
     var recordsChanges: Bool = false { didSet { observe() } }
     var hasRecordedChanges: Bool = false

@@ -75,7 +75,6 @@ enum DirectiveDocument {
     "tern-read-leases": ("With a quorum, followers read the latest data without asking the leader", "Durability"),
     "tern-member": ("The `host:port` at which the other members reach this one", "Deploying"),
     "tern-quorum-timeout": ("Milliseconds that a client waits for a quorum or a leader", "Clients"),
-    "tern-record-rules": ("Refuses clients' commands that would break a unique index or a reference", "LookingInside"),
     "tern-repl-backpressure": ("Bytes a replica may lag before writers wait; 0: they never wait", "Replication"),
     "tern-repl-backpressure-timeout": ("Milliseconds that a writer waits for a slow replica at most", "Replication"),
     "tern-repl-disk-backlog-size": ("Bytes of superseded log files kept so that replicas can resume", "Replication"),

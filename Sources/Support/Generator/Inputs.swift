@@ -9,5 +9,5 @@ enum Inputs {
   static let json: [CommandSpec] = JSONCommands.all
   /// Without those that are only refused, and the forms in the log.
   static let search: [CommandSpec] = SearchCommands.make().filter { !$0.flags.contains(.systemCommand) }
-  static let directives: [Directive] = Directive.ownDirectives
+  static let directives: [Directive] = Directive.ownDirectives.filter { !$0.isIgnored }
 }

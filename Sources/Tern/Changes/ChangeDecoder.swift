@@ -76,7 +76,9 @@ struct ChangeDecoder {
     let olds = keys.changed.map(content)
     shadow?.apply(name, words, database)
     if keys.isWhole { unit.append(change(name, words, nil, database, replid)) }
-    for (location, old) in zip(keys.changed, olds) where !words[location.index].starts(with: Receipt.prefix.utf8) {
+    for (location, old) in zip(keys.changed, olds) {
+      let own: OwnKey? = words[location.index].withKeyspaceBytes(OwnKey.init)
+      guard own != .receipt, own != .catalog else { continue }
       var change = change(name, words, words[location.index], location.database, replid)
       change.oldValue = old
       change.newValue = content(location)

@@ -27,6 +27,15 @@ enum JSONFields {
     return names(a, b).first { a[$0] != b[$0] }
   }
 
+  /// `target` with the fields of `source` that it lacks, other than those in `known`.
+  static func adding(from source: [UInt8], except known: Set<String>, to target: [UInt8]) -> [UInt8] {
+    let own: [String: [UInt8]] = fields(of: target)
+    let added: [String: [UInt8]] = fields(of: source).filter { !known.contains($0.key) }
+    guard !own.isEmpty, !added.isEmpty else { return target }
+    let merged: [[UInt8]] = names(own, added).compactMap { own[$0] ?? added[$0] }
+    return [UInt8(ascii: "{")] + Array(merged.joined(separator: [UInt8(ascii: ",")])) + [UInt8(ascii: "}")]
+  }
+
   /// A three-way merge: `target` with the fields that differ between `before` and `after`.
   static func applyChanges(from before: [UInt8], to after: [UInt8], in target: [UInt8]) -> [UInt8] {
     let old: [String: [UInt8]] = fields(of: before)

@@ -27,7 +27,7 @@
 /// leader, so that commands and unique checks can read every record.
 ///
 /// The version is stored in the value: `{"id":7,"names":["Ada"],"tern:version":2}`. JSON that you write with the
-/// command `RECORDS` must have this field, too. Older code can still replace the value with `upsert` or `set`.
+/// command `RECORDS` must have this field, too. Older code can only replace the value with a plain `set`.
 public protocol Versioned: Codable {
   /// The type of the previous version. If that type is `Versioned` too, migrations run one after the other. Otherwise
   /// it is used only for data of version `version - 1`.

@@ -21,6 +21,10 @@ package final class TypeRegistry: Sendable {
 
   private let entries: Mutex<[Entry]> = Mutex([])
   private let warnings: Mutex<Set<String>> = Mutex([])
+  /// Why a collection must not be used with the present data, by its name.
+  private let conflicts: Mutex<[String: TernError]> = Mutex([:])
+  /// Spares each call the lock of `conflicts`.
+  private let hasConflicts: Atomic<Bool> = Atomic(false)
   private let log: @Sendable (String) -> Void
 
   init(log: @escaping @Sendable (String) -> Void) { self.log = log }
@@ -34,6 +38,22 @@ package final class TypeRegistry: Sendable {
       let refusal: TernError = add(type, kind, defaultName: DefaultNameProbe.result(of: name, for: type))
     else { return }
     throw refusal
+  }
+
+  /// Makes the calls of these collections throw, and those of all others work.
+  func refuse(collections errors: [String: TernError]) {
+    conflicts.withLock { $0 = errors }
+    hasConflicts.store(!errors.isEmpty, ordering: .releasing)
+  }
+
+  var refusesCollections: Bool { hasConflicts.load(ordering: .acquiring) }
+
+  /// Throws if the collection's type would miss stored values.
+  @inline(__always)
+  func check(collection name: @autoclosure () -> String) throws(TernError) {
+    guard refusesCollections else { return }
+    let name: String = name()
+    if let error: TernError = conflicts.withLock({ $0[name] }) { throw error }
   }
 
   /// Logs each text once.

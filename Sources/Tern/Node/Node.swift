@@ -100,6 +100,7 @@ public final class Node: Service, Sendable {
       core.program.types = types
       core.program.reads = reads.context
       ReplicatedOnceIDs.install(in: core)
+      CatalogKeeper.install(in: core)
       core.program.obstacles = closures.obstacles
       _ = try? core.engine.register(CommitCommand.definition(for: commands))
     }
@@ -122,7 +123,8 @@ public final class Node: Service, Sendable {
   /// one. Blocks until the data are loaded, and the collections that were already declared are indexed.
   ///
   /// - Throws: ``TernError/Code/addressUnavailable``, ``TernError/Code/storage``, or ``TernError/Code/configuration``
-  ///   if the certificates, the users or ``Configuration/functionLibraries`` cannot be used: the node is then stopped.
+  ///   if the certificates, the users or ``Configuration/functionLibraries`` cannot be used, or if a declared type
+  ///   would miss stored values (``SchemaChange``): the node is then stopped.
   ///   ``TernError/Code/notStartable`` if it was started or stopped before, as a node starts only once.
   ///   ``TernError/Code/notRunning`` if it was stopped while it was starting.
   public func start() throws(TernError) {
@@ -157,8 +159,7 @@ public final class Node: Service, Sendable {
       throw TernError(.storage, error.description)
     }
     try useLibraries { $0.use(hostLibraries: functionLibraries) }
-    // The lock is not fair.
-    while isStarting, host.withCore({ $0.engine.derived.build(steps: 1) }) { HostThread.sleep(microseconds: 50) }
+    try prepareTypes()
     // If it was stopped while it was loading, later writes would not be kept.
     let isStarted = phase.withLock { phase in
       guard case .running = phase else { return false }
@@ -170,6 +171,19 @@ public final class Node: Service, Sendable {
     startSyncSpans()
     log.follow(host)
     ProcessEnd.add(ending)
+  }
+
+  /// Builds the indexes, and compares the declared types with the data.
+  private func prepareTypes() throws(TernError) {
+    func step(_ core: NodeCore) -> Bool {
+      let isComparing: Bool = core.program.catalog?.advance(in: core.engine) == true
+      return core.engine.derived.build(steps: 1) || isComparing
+    }
+    // The lock is not fair.
+    while isStarting, host.withCore(step) { HostThread.sleep(microseconds: 50) }
+    guard isStarting, let conflict: String = host.withCore({ $0.program.catalog?.conflict }) else { return }
+    abandon()
+    throw TernError(.configuration, conflict)
   }
 
   /// `start` has not been called yet, or the data are still being loaded.
@@ -268,6 +282,7 @@ public final class Node: Service, Sendable {
     case .idle: ending.ended.finish()
     case .running where !ending.ended.isFinished:
       commands.commits.drain()
+      host.withoutLongScripts { $0.completeCatalog() }
       if !ending.notice.isGiven { host.withoutLongScripts { $0.keepSeat() } }
       ending.request(now: false)
     case .running, .stopped: break

@@ -60,7 +60,7 @@ extension StandaloneKeyspace {
   ) throws(TernError) {
     try key.withKeyspaceBytes { (key) throws(TernError) in
       try value.withKeyspaceBytes { (value) throws(TernError) in
-        try once(writes: true, isTimed: lifetime != nil, method: "set") {
+        try once(writing: key, isTimed: lifetime != nil, method: "set") {
           (database) throws(TernError) in try database.set(key, value, lifetime)
         }
       }
@@ -81,7 +81,7 @@ extension StandaloneKeyspace {
     _ key: some KeyspaceBytes, by amount: Int = 1
   ) throws(TernError) -> Int {
     try key.withKeyspaceBytes { (key) throws(TernError) in
-      try once(writes: true) {
+      try once(writing: key) {
         (database) throws(TernError) in try database.increment(key, amount)
       }
     }
@@ -95,7 +95,7 @@ extension StandaloneKeyspace {
   ) throws(TernError) -> Int {
     try key.withKeyspaceBytes { (key) throws(TernError) in
       try value.withKeyspaceBytes { (value) throws(TernError) in
-        try once(writes: true) {
+        try once(writing: key) {
           (database) throws(TernError) in try database.append(key, value)
         }
       }
@@ -111,7 +111,7 @@ extension StandaloneKeyspace {
     try key.withKeyspaceBytes { (key) throws(TernError) in
       try field.withKeyspaceBytes { (field) throws(TernError) in
         try value.withKeyspaceBytes { (value) throws(TernError) in
-          try once(writes: true) {
+          try once(writing: key) {
             (database) throws(TernError) in try database.hset(key, field, value)
           }
         }
@@ -128,7 +128,7 @@ extension StandaloneKeyspace {
   ) throws(TernError) -> Bool {
     try key.withKeyspaceBytes { (key) throws(TernError) in
       try member.withKeyspaceBytes { (member) throws(TernError) in
-        try once(writes: true) {
+        try once(writing: key) {
           (database) throws(TernError) in try database.zadd(key, score, member)
         }
       }
@@ -144,7 +144,7 @@ extension StandaloneKeyspace {
   ) throws(TernError) -> Int {
     let elements = PackedElements(elements)
     return try key.withKeyspaceBytes { (key) throws(TernError) in
-      try once(writes: true) {
+      try once(writing: key) {
         (database) throws(TernError) in try database.lpush(key, elements)
       }
     }
@@ -158,7 +158,7 @@ extension StandaloneKeyspace {
   ) throws(TernError) -> Int {
     let elements = PackedElements(elements)
     return try key.withKeyspaceBytes { (key) throws(TernError) in
-      try once(writes: true) {
+      try once(writing: key) {
         (database) throws(TernError) in try database.rpush(key, elements)
       }
     }
@@ -171,7 +171,7 @@ extension StandaloneKeyspace {
     _ key: some KeyspaceBytes, as type: Value.Type = Value.self
   ) throws(TernError) -> Value? {
     try Search.value(at: key) { (name, take) throws(TernError) in
-      try once(writes: true, needsMemory: false) {
+      try once(writing: name, needsMemory: false) {
         (database) throws(TernError) in try database.popFirst(name, take)
       }
     }
@@ -183,7 +183,7 @@ extension StandaloneKeyspace {
     _ key: some KeyspaceBytes, as type: Value.Type = Value.self
   ) throws(TernError) -> Value? {
     try Search.value(at: key) { (name, take) throws(TernError) in
-      try once(writes: true, needsMemory: false) {
+      try once(writing: name, needsMemory: false) {
         (database) throws(TernError) in try database.popLast(name, take)
       }
     }
@@ -197,7 +197,7 @@ extension StandaloneKeyspace {
   ) throws(TernError) -> Int {
     let members = PackedElements(members)
     return try key.withKeyspaceBytes { (key) throws(TernError) in
-      try once(writes: true) {
+      try once(writing: key) {
         (database) throws(TernError) in try database.sadd(key, members)
       }
     }
@@ -210,7 +210,7 @@ extension StandaloneKeyspace {
     _ key: some KeyspaceBytes
   ) throws(TernError) -> Bool {
     try key.withKeyspaceBytes { (key) throws(TernError) in
-      try once(writes: true, needsMemory: false) {
+      try once(writing: key, needsMemory: false) {
         (database) throws(TernError) in database.delete(key)
       }
     }
@@ -230,7 +230,7 @@ extension StandaloneKeyspace {
     _ key: some KeyspaceBytes, in lifetime: Duration
   ) throws(TernError) -> Bool {
     try key.withKeyspaceBytes { (key) throws(TernError) in
-      try once(writes: true, isTimed: true, needsMemory: false) {
+      try once(writing: key, isTimed: true, needsMemory: false) {
         (database) throws(TernError) in database.expire(key, lifetime)
       }
     }
@@ -243,7 +243,7 @@ extension StandaloneKeyspace {
     _ key: some KeyspaceBytes
   ) throws(TernError) -> Bool {
     try key.withKeyspaceBytes { (key) throws(TernError) in
-      try once(writes: true, needsMemory: false) {
+      try once(writing: key, needsMemory: false) {
         (database) throws(TernError) in database.persist(key)
       }
     }

@@ -24,6 +24,22 @@ extension StandaloneKeyspace {
     return value
   }
 
+  /// As `once(writes:)`, for an operation that changes one key. If the key has rules, it may have to be undone.
+  @inlinable
+  func once<Value>(
+    writing key: UnsafeRawBufferPointer, isTimed: Bool = false, needsMemory: Bool = true,
+    method: StaticString = #function,
+    _ body: (DirectAccess) throws(TernError) -> Value
+  ) throws(TernError) -> Value {
+    try once(writes: true, isTimed: isTimed, needsMemory: needsMemory, method: method) { (access) throws(TernError) in
+      guard access.mayNeedCheck(key) else { return try body(access) }
+      var value: Value?
+      try access.underRules(of: key) { () throws(TernError) in value = try body(access) }
+      guard let value else { throw DirectAccess.noResult }
+      return value
+    }
+  }
+
   /// Takes the lock, which `endRead` or `endWrite` releases. If this method throws, the lock is not held.
   @usableFromInline
   func beginOnce(writes: Bool, isTimed: Bool, needsMemory: Bool = false) throws(TernError) -> DirectAccess {
@@ -64,5 +80,28 @@ extension StandaloneKeyspace {
   private func finish(_ sync: WriteWait?, _ method: StaticString) throws(TernError) {
     if obstacles.isOn { obstacles.noteOwnData(method: method) }
     if let sync { try node.finish(sync) }
+  }
+}
+
+extension DirectAccess {
+  @usableFromInline
+  static var noResult: TernError { TernError(.other, "the operation has not run") }
+
+  @usableFromInline
+  func mayNeedCheck(_ key: UnsafeRawBufferPointer) -> Bool { database.checked.mayNeedCheck(key) }
+
+  /// Runs `body` as a transaction that is undone if its change of the key breaks a rule of the records.
+  @usableFromInline
+  func underRules(of key: UnsafeRawBufferPointer, _ body: () throws(TernError) -> Void) throws(TernError) {
+    do {
+      try database.engine.runCustom("a write", for: nil) {
+        try ClosureRun(database.engine).perform {
+          database.checked.willChange(key)
+          try body()
+        }
+      }
+    } catch {
+      throw error as? TernError ?? TernError(ofCommand: error)
+    }
   }
 }

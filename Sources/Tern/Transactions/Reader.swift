@@ -113,7 +113,7 @@ public struct Reader: ~Copyable {
   /// The number of keys, including expired ones that have not been removed yet. O(1).
   public var count: Int {
     direct.tracker?.noteAllKeys()
-    return database.count
+    return database.checked.listedCount
   }
 }
 

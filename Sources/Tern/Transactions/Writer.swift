@@ -27,9 +27,16 @@ public struct Writer: ~Copyable {
     reader = try Reader(engine, index, coder: coder, tracker: tracker)
   }
 
-  /// The database, with one key marked as about to change.
+  /// The database, with one key marked as about to change. If the key has rules, they are checked when the closure
+  /// ends.
   @usableFromInline
   func changing(_ key: UnsafeRawBufferPointer) -> DirectAccess {
+    database.checked.willChange(key)
+    return reader.direct
+  }
+
+  /// As `changing`, for a write that the caller has checked.
+  func changingChecked(_ key: UnsafeRawBufferPointer) -> DirectAccess {
     database.willChange(key)
     return reader.direct
   }
@@ -231,10 +238,14 @@ public struct Writer: ~Copyable {
     key.withKeyspaceBytes { (key) in changing(key).persist(key) }
   }
 
-  /// Removes all keys of this database. O(1); the memory is freed in the background.
+  /// Removes all keys of this database, except for the catalog of record types. O(1); the memory is freed in the
+  /// background.
   public borrowing func removeAll() {
     reader.slotTracker?.noteAllKeys()
     database.engine.willChange()
-    database.removeAll()
+    let database: TernEngine.Database = database
+    database.engine.derived.checks.keepingOwnKeys(of: [database.index], for: nil, in: database.engine) {
+      database.removeAll()
+    }
   }
 }

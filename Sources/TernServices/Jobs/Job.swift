@@ -31,6 +31,8 @@ public protocol Job: Codable, Sendable, _CheckedJobDeclarations {
   /// The maximum number of jobs of this type that run at once on all instances together. The default, `nil`, means no
   /// limit. You may declare this property as an `Int`.
   static var limit: Int? { get }
+  /// The fields that this type has given up on purpose, and the queues that it only resembles. None by default.
+  static var schemaChanges: [SchemaChange] { get }
 }
 
 extension Job {
@@ -40,6 +42,13 @@ extension Job {
   public static var retries: JobRetries { retriesDeclaredAsInt ?? JobRetries() }
   /// The default limit on concurrently running jobs: none, unless the type declares `limit` as an `Int`.
   public static var limit: Int? { limitDeclaredAsInt }
+  /// None by default.
+  public static var schemaChanges: [SchemaChange] { [] }
+}
+
+extension Job where Self: Record {
+  /// None by default.
+  public static var schemaChanges: [SchemaChange] { [] }
 }
 
 /// The policy for retrying a failed job. The pause doubles after each attempt, and varies by up to 25 % in either

@@ -215,6 +215,7 @@ extension Services {
     let types: TypeRegistry? = try? store.types
     types?.warn(Work.nearMisses)
     do { try types?.claim(Work.queue, as: .queue, for: Work.self) } catch { return JobQueue(refusing(with: error)) }
+    (try? store)?.declare(Work.self)
     return JobQueue(self)
   }
 }

@@ -12,7 +12,7 @@ struct NodeServiceStore: ServiceStore {
   }
 
   /// nil in a `SimulatedCluster`.
-  private var node: Node? { keyspace.node }
+  var node: Node? { keyspace.node }
 
   var clock: TaskClock { node?.clock ?? .system }
   var types: TypeRegistry? { node?.types }

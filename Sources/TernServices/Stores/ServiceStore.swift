@@ -10,6 +10,9 @@ protocol ServiceStore: LockStore {
   /// nil in a simulation.
   var types: TypeRegistry? { get }
 
+  /// Lets a node compare the type with its catalog. A simulation and a Redis Cluster have no catalog of jobs.
+  func declare(_ type: (some Job).Type)
+
   /// Runs `body` on the store that has the data now. A mirror's switch or return makes it run again.
   nonisolated(nonsending) func withCurrent<Value>(
     _ body: nonisolated(nonsending) (any ServiceStore) async throws -> Value

@@ -31,8 +31,7 @@ do {
   if let servers = environment["SHOP_SERVERS"] {
     store = try await RedisClusterKeyspace([servers]).keyspace
   } else {
-    var configuration = try Node.Configuration(environment: environment)
-    configuration.text = "tern-record-rules yes\n" + configuration.text
+    let configuration = try Node.Configuration(environment: environment)
     let node = try Node(configuration: configuration, logger: logger)
     store = node.keyspace
     store.register(Buy.self)

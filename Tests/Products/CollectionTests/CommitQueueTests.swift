@@ -331,7 +331,10 @@ private struct Stamp: CustomCommand {
       try await instance.keyspace.set("picture", Bytes(Array(repeating: 1, count: 50_000)))
       #expect(try await instance.keyspace.run(.getdel("picture"))?.count == 50_000)
       trio.cluster.advance(by: .milliseconds(100))
-      #expect(try trio.leader.readLocally { db in try db.keys(pattern: "*").allSatisfy { try db.strlen($0) < 100 } })
+      let lengths = try trio.leader.readLocally { db in
+        try db.keys(pattern: "__tern:commit:*").map { try db.strlen($0) }
+      }
+      #expect(!lengths.isEmpty && lengths.allSatisfy { $0 < 100 })
     }
   }
 

@@ -15,12 +15,6 @@ extension RenamedAccount {
   init(migrating old: Account) { self.init(id: old.id, address: old.email) }
 }
 
-/// `Account` with a new field that lacks its default.
-private struct CarelessAccount: Record {
-  static let collectionName = "account"
-  var id: String, plan: String
-}
-
 private struct DeleteAccounts: CustomCommand {
   func run(_ db: borrowing Writer) throws -> Int {
     try db.all(Account.where(.all)).count { try db.delete(Account.self, id: $0.id) }
@@ -39,7 +33,7 @@ private struct DeleteAccounts: CustomCommand {
     try await accounts.insert(Account(id: "old", email: "y"))
     var updates = accounts.where(\.email == "y").observe().makeAsyncIterator()
     #expect(try await updates.next()?.count == 1)
-    try node.standalone().set("account:new", Self.newer)
+    try node.force("account:new", Self.newer)
     for text in [
       await failure { _ = try await accounts.all() },
       await failure { _ = try await accounts.where(\.email == "x").count() },
@@ -56,9 +50,11 @@ private struct DeleteAccounts: CustomCommand {
     try await accounts.insert(Account(id: "third"))
     let page = try await accounts.skippingUnreadable().order(by: \.email).where(.all).page(5)
     #expect(page.map(\.id) == ["third", "old"] && page.unreadableCount == 1)
-    try await accounts.upsert(Account(id: "new", email: "x"))
+    #expect(await failure { try await accounts.upsert(Account(id: "new", email: "x")) }.hasPrefix("newerVersion"))
+    try await accounts.delete("new")
+    try await accounts.insert(Account(id: "new", email: "x"))
     #expect(try await accounts.count() == 3)
-    try node.standalone().set("account:cut", #"{"id":"cu"#)
+    try node.force("account:cut", #"{"id":"cu"#)
     #expect(
       await failure { _ = try await accounts.count() }.hasPrefix(
         "notConvertible: a query of 'account' may lack 'account:cut', which"))
@@ -72,11 +68,11 @@ private struct DeleteAccounts: CustomCommand {
     let leader = try #require(cluster.leader)
     let old = try cluster.records(Account.self, on: leader)
     let follower = try cluster.records(Account.self, on: try #require(cluster.nodeNames.first { $0 != leader }))
-    try cluster.writeUncommitted { try $0.set("account:new", Self.newer) }
+    try cluster.writeUncommitted { db in try db.forcing { try db.set("account:new", Self.newer) } }
     for accounts in [old, follower] {
       #expect(await failure { try await accounts.insert(Account(id: "a", email: "x")) }.hasPrefix("newerVersion"))
     }
-    #expect(try cluster.readAndWait { $0.count } == 1)
+    #expect(try cluster.readAndWait { try $0.keys(pattern: "account:*") } == ["account:new"])
   }
 
   @Test func `an instance that cannot read the stored records does not become ready`() async throws {
@@ -87,14 +83,14 @@ private struct DeleteAccounts: CustomCommand {
     try await first.keyspace.records(Account.self).insert(Account(id: "a"))
     #expect(try first.health.isReady)
     // A later write must not take all instances out of service.
-    try first.standalone().set("account:new", Self.newer)
+    try first.force("account:new", Self.newer)
     #expect(try first.health.isReady)
     first.stop()
     let second = try Node(configuration: configuration)
-    let accounts = second.keyspace.records(CarelessAccount.self)
+    let accounts = second.keyspace.records(Account.self)
     try second.start()
     #expect(try !second.health.isReady)
-    for id in ["a", "new"] { try await accounts.delete(id) }
+    try await accounts.delete("new")
     #expect(try second.health.isReady)
     second.stop()
   }

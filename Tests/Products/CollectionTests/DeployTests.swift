@@ -149,7 +149,8 @@ private struct Weigh<Version: Card>: CustomCommand {
             try await request(on: number)
             commits += 1
           } catch let error as TernError
-            where error.code == .newerVersion && refuses && versions[number] != SplitCard.self
+            where (error.code == .newerVersion && refuses || error.code == .noIndex)
+            && versions[number] != SplitCard.self
           {
             refusals += 1
           } catch let error as TernError

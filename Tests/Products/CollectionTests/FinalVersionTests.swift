@@ -52,7 +52,7 @@ import Testing
     let json = try #require(try cluster.readAndWait { try $0.get("patron:1", as: String.self) })
     let leader = try cluster.running(try #require(cluster.instances.first { $0.isLeader }).name)
     let write = RESPCommand.encode("SET", "patron:1", json)
-    let replies = try #require(leader.ask(write + RESPCommand.encode("DEL", "tern:version:patron") + write, replies: 3))
+    let replies = try #require(leader.ask(write + RESPCommand.encode("FLUSHALL") + write, replies: 3))
     #expect(replies.map(\.isError) == [false, false, true] && replies[2].text?.contains("which is not final") == true)
   }
 
@@ -64,7 +64,10 @@ import Testing
     try cluster.setLag(.milliseconds(200), of: follower.name)
     func write(_ patron: Patron2, afterSettingFinalTo version: Int?) async throws -> Bool {
       try cluster.writeUncommitted { db in
-        if let version { try db.set("tern:version:patron", version) } else { db.delete("tern:version:patron") }
+        try db.forcing {
+          db.delete("patron:1")
+          if let version { try db.set("tern:version:patron", version) } else { db.delete("tern:version:patron") }
+        }
       }
       #expect(try follower.readLocally { try $0.get("tern:version:patron", as: Int.self) } != version)
       if inTransaction {

@@ -156,7 +156,7 @@ import Testing
 
   @Test(arguments: [0, 600])
   func `an import answers for its own references, and can be repeated`(rowCount: Int) throws {
-    try office.node.standalone().set("clerk:3", #"{"id":3,"fullName":"old","boss":99}"#)
+    try office.node.force("clerk:3", #"{"id":3,"fullName":"old","boss":99}"#)
     let others = (0..<rowCount).map { "\($0 + 100),n,\(rowCount + 99)\n" }.joined()
     let outcome = try office.load("id,full_name,boss\n4,a,5\n5,b,98\n" + others)
     #expect(outcome.hasPrefix("line 3: 'clerk:5' refers to 'clerk:98'") && !outcome.contains("clerk:3"), "\(outcome)")

@@ -86,7 +86,7 @@ private struct CountTickets: CustomCommand {
     try await shares.insert(Share(id: 1, part: 1, whole: 0))
     #expect(
       try await shares.where(\.ratio > 1e300).count() == 1
-        && Set(node.standalone().keys(pattern: "*")) == ["share:1", "tern:ids:share"])
+        && Set(node.standalone().keys(pattern: "*")) == ["share:1", "tern:ids:share", "tern:catalog"])
   }
 
   @Test func `a unique index over duplicates names them, and accepts no further one`() async throws {
@@ -197,10 +197,10 @@ private struct CountTickets: CustomCommand {
     try client.expectOK("CONFIG", "SET", "maxmemory", "1")
     try await waitUntil("the other keys are evicted") {
       let refusal = await failure { try await tickets.update(1) { $0.owner += String(repeating: "x", count: 500) } }
-      return try refusal.hasPrefix("refused: OOM") && node.standalone().read { $0.count } <= 206
+      return try refusal.hasPrefix("refused: OOM") && node.standalone().read { $0.count } <= 207
     }
     #expect(
       try await tickets.count() == 200
-        && node.standalone().read { db in (own + ["tern:ids:ticket"]).allSatisfy { db.exists($0) } })
+        && node.standalone().read { db in (own + ["tern:ids:ticket", "tern:catalog"]).allSatisfy { db.exists($0) } })
   }
 }

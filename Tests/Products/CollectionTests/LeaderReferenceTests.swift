@@ -68,8 +68,9 @@ private struct Visitor: Record, Equatable {
     try await deleteShelf()
     #expect(try await loose.with(consistency: .local).all().map(\.id) == [3])
     #expect(try await visitors.all() == [Visitor(id: 1, reads: nil, likes: 3)])
-    // Expiry breaks a reference, which does not block other updates.
-    try await shelves.expire("b", in: .milliseconds(1))
+    #expect(await failure { try await shelves.expire("b", in: .milliseconds(1)) }.hasPrefix("reference"))
+    // An old violation does not block other updates.
+    try cluster.writeUncommitted { db in _ = db.forcing { db.delete("shelf:b") } }
     cluster.run(for: .seconds(1))
     #expect(try await loose.update(3) { $0.title = "kept" }?.title == "kept")
   }

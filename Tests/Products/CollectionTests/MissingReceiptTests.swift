@@ -48,7 +48,9 @@ private let days: Duration = .seconds(3 * 86_400)
   }
 
   func deleteReceipts() throws {
-    try cluster.writeUncommitted { db in for key in try db.keys(pattern: "__tern:commit:*") { _ = db.delete(key) } }
+    try cluster.writeUncommitted { db in
+      try db.forcing { for key in try db.keys(pattern: "__tern:commit:*") { _ = db.delete(key) } }
+    }
   }
 }
 
@@ -104,6 +106,16 @@ private let days: Duration = .seconds(3 * 86_400)
     #expect(try result == "outcomeUnknown" && scene.count == 2)
   }
 
+  @Test func `a flush never makes the first write of an instance apply twice`() async throws {
+    let scene = try Scene()
+    let result = try await scene.loseAnswer(of: scene.bump) {
+      try scene.cluster.redisClient.flushall()
+      scene.cluster.advance(by: .milliseconds(500))
+      for core in scene.cluster.world.nodes.compactMap(\.core) { core.engine.log.trim(to: core.engine.log.endOffset) }
+    }
+    #expect(try result == "outcomeUnknown" && scene.count == 0)
+  }
+
   @Test func `a flush before a write leaves no doubt about it`() async throws {
     let scene = try Scene()
     _ = try await scene.bump(scene.followers[0])
@@ -117,11 +129,11 @@ private let days: Duration = .seconds(3 * 86_400)
     let node = try runningNode(Node.Configuration(port: 0))
     defer { node.stop() }
     var sweeper = ReceiptSweeper(cursor: 0)
-    for key in ["__tern:commit:idle", "__tern:once:other"] { try node.standalone().set(key, "7 x") }
+    for key in ["__tern:commit:idle", "__tern:once:other"] { try node.force(key, "7 x") }
     for (time, count) in [(0, 3), (ReceiptSweeper.safeMilliseconds * 11 / 10, 3), (1_800_000, 2)] {
-      try node.standalone().set("__tern:commit:busy", "\(time) x")
-      try node.standalone().write { sweeper.step(in: $0, now: time) }
-      #expect(try node.standalone().read { $0.count } == count)
+      try node.force("__tern:commit:busy", "\(time) x")
+      try node.standalone().write { db in db.forcing { sweeper.step(in: db, now: time) } }
+      #expect(try node.standalone().read { $0.database.count } == count)
     }
     #expect(try !node.standalone().exists("__tern:commit:idle"))
   }

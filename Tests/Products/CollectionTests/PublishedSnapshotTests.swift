@@ -127,7 +127,7 @@ private struct Publishing {
     }
     #expect(heap.state.pointee.movedBlocks > 500 && !subject.core.engine.compactor.isMoving)
     try subject.leader.writeUncommitted { db in for id in 1...10_000 { try db.set("k\(id)", id) } }
-    try subject.leader.writeUncommitted { _ = try $0.command("FLUSHALL") }
+    try subject.leader.writeUncommitted { db in _ = try db.forcing { try db.command("FLUSHALL") } }
     try await subject.keepReading(for: 10)
     #expect(heap.usedBytes < 1000 && subject.core.program.snapshots.isPublishing)
   }

@@ -125,9 +125,9 @@ private struct Kitchen {
       "PERSIST cook:1": "1",
     ])
     #expect(try kitchen.say("RECORDS UPDATE cook 1 {'id':2,'mail':'b'}").contains("cannot change the id"))
-    for id in 2...4 { try node.standalone().set("cook:\(id)", "{") }
+    for id in 2...4 { try node.force("cook:\(id)", "{") }
     try kitchen.expect([
-      "CONFIG SET tern-record-rules yes": "OK", "EXPIRE cook:4 1000": "1", "DEL cook:4": "1",
+      "EXPIRE cook:4 1000": "1", "DEL cook:4": "1",
       "RECORDS DELETE cook 3": "1",
       "RECORDS UPDATE cook 2 {'id':2,'mail':'b'}": "DUPLICATE", "RECORDS UPDATE cook 2 {'id':2,'mail':'c'}": "1",
       "RECORDS COUNT cook": "2",
@@ -146,15 +146,14 @@ private struct Kitchen {
       "RECORDS PREVIEW cook 1": "NOPERM", "ACL SETUSER u %R~bill:*": "OK", "RECORDS PREVIEW cook 1": "rule",
       "RECORDS DELETE cook 1": "NOPERM", "ACL SETUSER u ~dish:* -@write": "OK", "RECORDS DELETE cook 1": "NOPERM",
       "ACL SETUSER u +@write": "OK", "RECORDS DELETE cook 1": "3",
-      "CONFIG SET tern-record-rules yes": "OK", "SET cook:5 {'id':5,'mail':'b'}": "DUPLICATE another record",
+      "SET cook:5 {'id':5,'mail':'b'}": "DUPLICATE another record",
     ])
   }
 
-  @Test func `with tern-record-rules, no command of a client breaks a rule`() async throws {
+  @Test func `no command of a client breaks a rule`() async throws {
     let trio = try await VirtualTrio(forwardsWrites: true)
     let leader = try await trio.leader()
     let kitchens = try trio.all.map(Kitchen.init)
-    for kitchen in kitchens { try kitchen.expect(["CONFIG SET tern-record-rules yes": "OK"]) }
     let (first, twin) = ("{'id':1,'mail':'a'}", "{'id':3,'mail':'a'}")
     for number in [leader, (leader + 1) % 3] {
       let kitchen = kitchens[number]
@@ -183,8 +182,10 @@ private struct Kitchen {
       for other in kitchens {
         try other.expect(["EXISTS cook:1 cook:2 cook:3 dish:7 dish:8 n": "5", "TTL cook:1": "-1"])
       }
-      // The program is exempt, and an old violation does not keep a record from changing.
-      try await trio.all[number].keyspace.set("cook:3", twin.replacing("'", with: "\""))
+      // An old violation does not keep a record from changing.
+      try kitchen.expect([
+        "CLIENT FORCE-RECORDS ON": "OK", "SET cook:3 \(twin)": "OK", "CLIENT FORCE-RECORDS OFF": "OK",
+      ])
       try kitchen.expect([
         "SET cook:3 {'id':3,'mail':'a','mentor':3}": "OK", "DEL cook:3": "1",
         "MSET cook:1 {'id':1,'mail':'b'} cook:2 {'id':2,'mail':'a'}": "OK", "DEL cook:1 dish:7 dish:8": "3",
@@ -200,9 +201,7 @@ private struct Kitchen {
       }
     }
     try kitchens[leader].fill()
-    try kitchens[leader].expect([
-      "CONFIG SET tern-record-rules no": "OK", "SET cook:3 \(twin)": "OK", "DEL cook:1": "1",
-    ])
+    try kitchens[leader].expect(["CONFIG SET tern-record-rules no": "OK", "SET cook:3 \(twin)": "DUPLICATE"])
     await trio.stopAll()
   }
 
@@ -215,6 +214,7 @@ private struct Kitchen {
     try kitchen.fill()
     let healthy = try kitchen.say("TERN DOCTOR")
     try node.standalone().write { db in for id in 3...1200 { try db.insert(Cook(id: id, mail: "m\(id)")) } }
+    try kitchen.say("CLIENT FORCE-RECORDS ON")
     try kitchen.say("MSET cook:1200 {'id':1200,'mail':'m1001'} tern:ids:cook 5 tern:ids:dish x")
     try kitchen.say("DEL cook:1")
     #expect(

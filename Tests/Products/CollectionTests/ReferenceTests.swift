@@ -24,7 +24,7 @@ private struct Pin: Record {
       follower.keyspace.records(Team.self), follower.keyspace.records(Folder.self), follower.keyspace.records(Pin.self)
     )
     let orphan = await failure { try await folders.insert(Folder(id: 1, team: "a", parent: nil)) }
-    #expect(orphan == "reference: REFERENCE 'folder:1' refers to 'team:a' by its team, but there is no such record")
+    #expect(orphan.hasPrefix("reference: REFERENCE 'folder:1' refers to 'team:a' by its team, but there is no such"))
     for id in ["a", "b"] { try await teams.insert(Team(id: id)) }
     // A long chain, whose first link refers to itself.
     try await follower.keyspace.transaction { db in
@@ -58,7 +58,7 @@ private struct Pin: Record {
     #expect(page.map(\.related.0?.id) == [nil, 1] && page.map { $0.related.1.map(\.id) } == [[2], []])
     #expect(try await folders.page(2, after: page.next, including: relation).map(\.record.id) == [3])
     #expect(try await folders.problems() == [])
-    try node.standalone().delete("team:a")
+    try node.standalone().write { db in db.forcing { db.delete("team:a") } }
     #expect(try await folders.problems().map(\.code) == [.reference, .reference, .reference])
     #expect(try await folders.update(3) { $0.parent = 2 }?.parent == 2)
     #expect(try await folders.page(1, including: .one(Team.self, by: \.team)).map { $0.related == nil } == [true])

@@ -124,7 +124,7 @@ extension TestClient {
     for line in ["SELECT 0", "MULTI", "INCR count", "RENAME spare line:1", "INCR count"] { _ = try client.say(line) }
     let replies = try client.say("EXEC")
     #expect(replies.hasPrefix("*3\r\n:1\r\n-NOTCONVERTIBLE") && replies.hasSuffix(":2\r\n"))
-    #expect(try client.say("EXISTS spare set list count") == ":4\r\n" && client.say("DBSIZE") == ":5\r\n")
+    #expect(try client.say("EXISTS spare set list count") == ":4\r\n" && client.say("EXISTS other line:2") == ":0\r\n")
     #expect(try client.command("GET", "line:1").text == good)
 
     try client.expectOK("CLIENT", "FORCE-RECORDS", "ON")

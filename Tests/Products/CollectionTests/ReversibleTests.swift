@@ -59,7 +59,7 @@ import Testing
     let patrons = node.keyspace.records(Patron2.self)
     try await patrons.finalizeVersion()
     try await patrons.insert(.irreversible(2))
-    try node.standalone().set("tern:version:patron", "two")
+    try node.force("tern:version:patron", "two")
     try await patrons.insert(ada)
     #expect(try node.standalone().get("patron:1") == oldAda)
     #expect(try await patrons.update(2) { $0.visits += 1 }?.names == ["Mary Ann", "Evans"])

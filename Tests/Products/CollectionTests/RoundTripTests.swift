@@ -202,7 +202,12 @@ extension SimulatedInstance {
     var ids: [Int] = []
     let trips = try await zones.trips {
       try await zones.follower.notes.insert { id in
-        if ids.isEmpty { try zones.cluster.running(zones.leader.name).take(["SET", "tern:ids:note", "\(counter)"]) }
+        if ids.isEmpty {
+          let leader = try zones.cluster.running(zones.leader.name)
+          leader.core?.engine.derived.checks.isSuspended = true
+          leader.take(["SET", "tern:ids:note", "\(counter)"])
+          leader.core?.engine.derived.checks.isSuspended = false
+        }
         ids.append(id)
         return Note(id: id)
       }

@@ -17,7 +17,7 @@ import Testing
     func run(_ db: borrowing Writer) throws -> Int { try db.increment("meals") }
   }
 
-  @Test func `the doctor names it, and sees a risk if it would leave orphans`() throws {
+  @Test func `the doctor names what an instance lacks`() throws {
     let cluster = SimulatedCluster(seed: 1, instances: 3)
     func diagnosis() throws -> String {
       cluster.advance(by: .seconds(2))
@@ -31,8 +31,8 @@ import Testing
       try diagnosis().hasPrefix("SAFE")
         && diagnosis().contains("lacks the collection 'kennel' and the command 'KENNEL.FEED'"))
     for instance in cluster.instances.prefix(2) { _ = instance.keyspace.records(Hound.self) }
-    #expect(try diagnosis().hasPrefix("AT RISK") && diagnosis().contains("ignores references"))
+    #expect(try diagnosis().hasPrefix("SAFE") && diagnosis().contains("'hound', 'kennel'"))
     _ = cluster.instances[2].keyspace.records(Hound.self)
-    #expect(try diagnosis().hasPrefix("SAFE"))
+    #expect(try !diagnosis().contains("'hound'"))
   }
 }

@@ -34,7 +34,9 @@ import Testing
         isActive: pick(true, false))
     }
     let (source, target) = try await (Office(), Office())
-    for clerk in all { try source.node.standalone().set("clerk:\(clerk.id)", Bytes(RecordJSON.encode(clerk))) }
+    try source.node.standalone().write { db in
+      for clerk in all { try db.set("clerk:\(clerk.id)", Bytes(RecordJSON.encode(clerk))) }
+    }
     try await source.clerks.expire(599, in: .seconds(3600))
     let file = try source.export(["clerk"] + format) {
       try source.node.standalone().write { _ = $0.delete("clerk:598") }

@@ -89,7 +89,7 @@ import VirtualClock
     try await clock.wait(for: "the start") { try await queue.state(of: id) == .running(progress: nil) }
     try await clock.sleep(for: .milliseconds(10))
     #expect(try await node.keyspace.command("JOBS.ABORT", Work.queue, id).integer == 1)
-    try await clock.wait(for: "only the counter to stay") { try node.standalone().keys(pattern: "*").count == 1 }
+    try await clock.wait(for: "only the counter to stay") { try node.standalone().keys(pattern: "*jobs*").count == 1 }
     #expect(completions.value == [.jobLost])
     task.cancel()
     try await task.value

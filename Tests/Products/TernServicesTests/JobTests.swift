@@ -48,7 +48,7 @@ private struct Refusal: Error {}
     #expect(log.value == ["high", "a", "b", "c", "low", "delayed"])
     #expect(try await mails.state(of: delayed) == nil)
     // Only the counter stays.
-    #expect(try await node.keyspace.keys(pattern: "*") == ["{tern:jobs}:number:Mail"])
+    #expect(try await node.keyspace.keys(pattern: "*jobs*") == ["{tern:jobs}:number:Mail"])
   }
 
   @Test func `a job is enqueued with the rest of its transaction, or not at all`() async throws {

@@ -215,6 +215,11 @@ extension Customer: Reversible {
   func reverted() -> CustomerV1 { CustomerV1(id: id, name: names.joined(separator: " ")) }
 }
 
+struct Subscriber: Record {
+  var id: Int, phone: String?
+  static let schemaChanges: [SchemaChange] = [.removedRule("unique (phone)")]
+}
+
 @Suite struct EvolvingSnippets {
   enum V1 {
     struct Restock: CustomCommand {

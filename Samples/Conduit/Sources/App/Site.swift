@@ -31,8 +31,7 @@ struct Site {
   static func serve(environment: [String: String], hasher: any SecretHasher) async throws {
     guard let port = Int(environment["HTTP_PORT"] ?? "8001"), (1...65535).contains(port) else { throw InvalidPort() }
     let logger = Logger(label: "conduit")
-    var configuration = try Node.Configuration(environment: environment)
-    configuration.text = "tern-record-rules yes\n" + configuration.text
+    let configuration = try Node.Configuration(environment: environment)
     let node = try Node(configuration: configuration, logger: logger)
     let site = Site(node: node, hasher: hasher, logger: logger)
     let address: BindAddress = .hostname(environment["HTTP_HOST"] ?? "127.0.0.1", port: port)

@@ -12,9 +12,7 @@ guard let port = Int(environment["HTTP_PORT"] ?? "8080"), (1...65535).contains(p
 let address = BindAddress.hostname(environment["HTTP_HOST"] ?? "127.0.0.1", port: port)
 
 do {
-  var configuration = try Node.Configuration(environment: environment)
-  // Redis clients must obey the records' references, too.
-  configuration.text = "tern-record-rules yes\n" + configuration.text
+  let configuration = try Node.Configuration(environment: environment)
   let node = try Node(configuration: configuration, logger: logger)
 
   // The application starts the node, and stops it after the last request.

@@ -230,7 +230,9 @@ final class Forwarder: @unchecked Sendable {
     if effect.isWhole {
       return copyAgain("\(String(decoding: effect.words[0], as: UTF8.self)) has changed whole databases")
     }
-    guard let first = effect.keys.first, first.name != NodeCore.relocationKey else { return }
+    guard let first = effect.keys.first, first.name != NodeCore.relocationKey,
+      !first.name.starts(with: OwnKey.receiptPrefix)
+    else { return }
     if effect.changed.contains(where: { $0.database != 0 }), context.isRedisCluster {
       return report("database \(effect.database) was written to, and a cluster has only database 0")
     }

@@ -14,7 +14,7 @@ package struct CollectionStatus: Hashable, Sendable {
   package var unreadableCount: Int = 0
   /// One of these keys may be a record.
   package var failsQueries: Bool = false
-  /// Its records refer to others, so a leader needs the type to delete those.
+  /// Its records refer to others. The doctor of 0.7.0 reads this.
   package var hasReferences: Bool = false
   /// What the instance's audit of the records has found, as sentences. They are not sent, since each instance checks
   /// its own copy.

@@ -1,15 +1,13 @@
 import TernWire
 
-/// The record types and commands of other instances that one instance lacks. Only the leader's rules and commands apply
-/// to a write.
+/// The record types and commands of other instances that one instance lacks. As the leader, it would refuse the
+/// calls that need them.
 package struct ProgramGap: Sendable {
   private static let shownMax: Int = 4
 
   let name: MemberName
   private let collections: Set<String>
   private let commands: Set<String>
-  /// As the leader, it would delete records without regard to those that refer to them.
-  let breaksReferences: Bool
 
   /// The form on the wire; nil if it would be too long for a status. Tern's own commands are left out.
   package static func text(ofCommands names: [String]) -> String? {
@@ -28,8 +26,7 @@ package struct ProgramGap: Sendable {
       let missing: [CollectionStatus] = allCollections.filter { !declared.contains($0.name) }
       let gap = ProgramGap(
         name: statuses[at].state.name, collections: Set(missing.map(\.name)),
-        commands: commands[at].map { allCommands.subtracting($0) } ?? [],
-        breaksReferences: missing.contains(where: \.hasReferences))
+        commands: commands[at].map { allCommands.subtracting($0) } ?? [])
       return gap.collections.isEmpty && gap.commands.isEmpty ? nil : gap
     }
   }

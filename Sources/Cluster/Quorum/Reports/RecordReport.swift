@@ -148,10 +148,8 @@ extension Coordinator {
     let records: RecordReport = recordReport(own: collections)
     let gaps: [ProgramGap] = ProgramGap.all(among: statuses)
     report.notes += records.notes + gaps.map { "\(title(of: $0.name)) \($0.finding)." }
-    let orphaning: String? = gaps.first { $0.breaksReferences && newestMembership.names.contains($0.name) }
-      .map { "\(title(of: $0.name)) ignores references between records when it leads" }
     // A cluster that is at risk anyway keeps its reason.
-    if report.tolerance ?? 0 > 0, let hazard: String = records.hazard ?? orphaning {
+    if report.tolerance ?? 0 > 0, let hazard: String = records.hazard {
       report.hazard = hazard
       report.verdict = .up(tolerance: 0)
     }

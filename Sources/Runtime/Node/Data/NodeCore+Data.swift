@@ -24,6 +24,7 @@ extension NodeCore {
     let start: Replacement.LogStart? = replacement.logStart
     if start != nil { perform(downstream.disconnectAll(now: steadyTime)) }
     adopt(replacement)
+    engine.derived.checks.lookForCatalog(in: engine)
     if let start { restartLog(at: start) }
     let unchangedUpTo: Int64? = start.flatMap { $0.keepsPast ? $0.offset : nil }
     program.logWasReplaced(after: unchangedUpTo ?? -1)

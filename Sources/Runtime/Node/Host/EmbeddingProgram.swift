@@ -15,6 +15,12 @@ package struct EmbeddingProgram {
   /// Set by a program with collections.
   package var describeCollections: ((Engine) -> [CollectionStatus])?
   package var auditor: (any RecordAuditor)?
+  /// nil in a server of its own.
+  package var catalog: (any CatalogKeeping)?
+  /// The last change of the catalog that this follower has sent at a tick, and the link on which it did.
+  var offeredLines: (link: Int, change: CatalogChange)?
+  /// The `CatalogRule.qualifiedName` of each rule that its types declare.
+  package var rules: Set<String> = []
   /// The `TypeRegistry` of the module Tern; nil in a server and in a simulation.
   package var types: AnyObject?
   /// Its `ReadContext`, or the driver of its reads in a simulation.

@@ -76,8 +76,8 @@ package final class Relay: NodePart {
     /// A keepalive which shows that the leader is receiving bytes on this link. Pongs alone are not enough, because a
     /// ping can be stuck behind a long request.
     ///
-    /// The first such frame follows the greeting, with two extra numbers. A follower of 0.7.0 needs them before it uses
-    /// receipts (`LostReplies`), TERN-HANGUP and read leases.
+    /// The first such frame follows the greeting, with three extra numbers. A follower of 0.7.0 needs two before it
+    /// uses receipts (`LostReplies`), TERN-HANGUP and read leases.
     case beat
     /// The leader accepts no more commands on this link. The frame says how many TERN-RUN requests have arrived; any
     /// later requests will never be executed.

@@ -59,13 +59,17 @@ extension RelayFollower {
     if !program.end(session, failure: failure) { forget(session) }
   }
 
-  /// Tells the leader which versions of records this member's program reads, if they have changed since the last
-  /// report. The leader may then hand its role to this member (see `Takeover`).
+  /// Tells the leader which versions and rules of records this member's program has, if they have changed since the
+  /// last report. The leader may then hand its role to this member (see `Takeover`).
   func reportVersions(on link: RelayLink) {
-    guard link.versions != member.program.versions else { return }
+    let rules: Set<String> = link.takesRules ? member.program.rules : []
+    guard link.versions != member.program.versions || link.rules != rules else { return }
     guard let name: String = member.quorum?.configuration.own, member.isReady else { return }
     link.versions = member.program.versions
-    let pairs: [String] = link.versions.sorted { $0.key < $1.key }.flatMap { [$0.key, String($0.value)] }
+    link.rules = rules
+    let pairs: [String] = Takeover.report(versions: link.versions, rules: rules).sorted { $0.key < $1.key }.flatMap {
+      [$0.key, String($0.value)]
+    }
     link.output += RESPCommand.encode(words: ["REPLCONF", "TERN-VERSIONS", name] + pairs)
   }
 }

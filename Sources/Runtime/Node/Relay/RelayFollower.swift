@@ -545,7 +545,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
       guard link.phase == .ready else { return }
       takeLeaderTime(try number(3), askedAt: try number(2))
       subscribers.release(upTo: try number(1), committed: committed)
-    case .beat: break
+    case .beat: if fields.count > 3 { link.takesRules = true }
     case .noPosition: retire(link)
     case .script: try scripts?.take(fields, from: link, leads: member.leads)
     case .output:

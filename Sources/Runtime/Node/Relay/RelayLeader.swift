@@ -84,8 +84,9 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
       session.isAsynchronous = true
       session.name = Array("tern-relay".utf8)
       call.reply.simple(Relay.greeting)
-      // The two numbers tell a follower of 0.7.0 that this leader writes receipts and offers read leases.
-      send(.beat, numbers: [1, 1], to: follower)
+      // Two numbers tell a follower of 0.7.0 that this leader writes receipts and offers read leases. The third says
+      // that it understands a report of rules.
+      send(.beat, numbers: [1, 1, 1], to: follower)
       requests.append((follower, request))
     default:
       guard let follower = followers[session.id] else { throw CommandError("ERR REPLCONF TERN-RELAY must come first") }
@@ -153,7 +154,7 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
 
   /// Whether the run must stay in `requests` for now.
   private func mustWait(_ run: RelayRequest.Run, from follower: FollowerConnection) -> Bool {
-    if run.isProgram { return follower.takeover?.holdsCalls(leaderVersions: member.program.versions) == true }
+    if run.isProgram { return follower.takeover?.holdsCalls(on: member.program, checks: engine.derived.checks) == true }
     // During a pause, a client's commands wait here rather than in the engine. If the leader changed, the engine would
     // answer them with an error, which a program retries but a network client does not.
     return engine.gates.contains(.paused)
@@ -166,15 +167,17 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
     }
   }
 
-  /// Starts a handover to the follower if its program reads newer versions of records (see `Takeover`).
+  /// Starts a handover to the follower if its program knows more about the records (see `Takeover`).
   private func offerLeadership(to follower: FollowerConnection) {
     guard member.leads, !follower.isSuperseded else { return }
-    guard let name: String = follower.takeover?.successor(leaderVersions: member.program.versions) else { return }
+    guard let name: String = follower.takeover?.successor(of: member.program, checks: engine.derived.checks) else {
+      return
+    }
     var hasBegun: Bool = false
     hasBegun = member.handOver(to: name) { _ in if hasBegun { follower.takeover?.end() } }
     guard hasBegun else { return }
     follower.takeover?.begin()
-    log(.notice, "Handing over to \(name), which reads newer versions of the program's records")
+    log(.notice, "Handing over to \(name), which has newer versions or more rules of the program's records")
   }
 
   private func send(_ frame: Relay.Frame, numbers: [Int64], bytes: [UInt8]? = nil, to follower: FollowerConnection) {

@@ -71,6 +71,10 @@ final class RelayLink {
   var scriptsDigest: String = ""
   /// The record versions, by collection, that were last reported to the leader with TERN-VERSIONS.
   var versions: [String: Int] = [:]
+  /// The rules that were last reported with `versions`.
+  var rules: Set<String> = []
+  /// Whether the leader understands a report of rules. One of 0.7.0 would take them for newer versions, and hand over.
+  var takesRules: Bool = false
   var silence: Silence = Silence()
   var parser: RESPReplyParser = RESPReplyParser(limits: .trusted)
   var output: [UInt8] = []

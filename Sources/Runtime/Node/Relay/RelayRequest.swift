@@ -66,7 +66,7 @@ enum RelayRequest {
       guard !call.count.isMultiple(of: 2) else { throw .syntax }
       var versions: [String: Int] = [:]
       for index in stride(from: 3, to: call.count, by: 2) { versions[call.text(index)] = Int(try number(index + 1)) }
-      self = .versions(Takeover(by: printable(call.bytes(2)), versions: versions))
+      self = .versions(Takeover(by: printable(call.bytes(2)), report: versions))
     case 3 where call.is(1, "TERN-SCRIPTS"): self = .scripts(digest: call.text(2))
     case 4... where call.is(1, "TERN-SCRIPT"):
       guard let kind = ScriptChange.Kind(rawValue: try number(2)), kind == .evaluated || kind == .loaded else {

@@ -78,6 +78,8 @@ final class SafeStart: NodePart {
 
   /// The time within which a disconnected replica returns.
   private static let returnMilliseconds: Int64 = 60_000
+  /// Running replicas try to connect once a second.
+  private static let firstContactMilliseconds: Int64 = 2000
   /// The time within which a sentinel that monitors this node returns.
   private static let sentinelMilliseconds: Int64 = 5000
   /// Replicas ask at least once a second. A silent one may have restarted.
@@ -93,6 +95,9 @@ final class SafeStart: NodePart {
 
   /// A sync that has not begun by then will not.
   private static let reclaimTimeout: Int64 = 15_000
+
+  /// The node has just started, and a replica may still bring newer data, which any write here would prevent.
+  var expectsReplicas: Bool { start.map { steadyTime - $0.time < Self.firstContactMilliseconds } ?? false }
 
   /// - Parameter start: nil protects no replica
   func noteStart(_ start: Start?) {

@@ -34,7 +34,7 @@ extension NodeStatus {
   /// members unready.
   package var recordUnreadiness: String? {
     guard isServing, !node.engine.derived.needsBuilding else { return nil }
-    if let reason: String = node.engine.derived.unreadiness() { return reason }
+    if let reason: String = node.program.catalog?.conflict ?? node.engine.derived.unreadiness() { return reason }
     return collections.first { $0.finalVersion > $0.version && recordReport.hasNewerWriter(than: $0) }
       .map { "this instance cannot read version \($0.finalVersion) of '\($0.name)', which is final" }
   }

@@ -92,7 +92,8 @@ extension Database {
   package func randomKey() -> [UInt8]? {
     // All keys of a replica may have expired, and it must not remove them. As in Redis, it returns one of those then.
     var triesLeft = 100
-    while let entry = table.randomEntry(using: &engine.random) {
+    while checked.listedCount > 0, let entry = table.randomEntry(using: &engine.random) {
+      guard !OwnKey.isReceipt(entry.keyBytes) else { continue }
       let bytes = Array(entry.keyBytes)
       guard isOver(entry) else { return bytes }
       if expiresOnRead {
@@ -109,7 +110,8 @@ extension Database {
   func forEachKey(matching pattern: UnsafeRawBufferPointer, _ body: (Entry) -> Void) {
     let matchesAll = pattern.count == 1 && pattern[0] == UInt8(ascii: "*")
     table.tree.forEach { entry in
-      guard matchesAll || Glob.matches(pattern, entry.keyBytes, ignoringCase: false), !entry.hasExpiry || !isOver(entry)
+      guard matchesAll || Glob.matches(pattern, entry.keyBytes, ignoringCase: false),
+        OwnKey.isListed(entry.keyBytes, by: pattern), !entry.hasExpiry || !isOver(entry)
       else { return }
       body(entry)
     }
@@ -243,6 +245,9 @@ extension Database {
     // As in Redis, a replaced key is removed without an event, and counts as new.
     added(key)
     changed(key, .generic, "restore")
+    if index == 0, !hot.pointee.sparesExpired, OwnKey(key.buffer) == .catalog {
+      engine.derived.checks.catalogWasRestored(in: engine)
+    }
   }
 }
 

@@ -6,9 +6,8 @@
 //    with the record's previous entries (`Postings`), and updates its trees. The trees consist of heap blocks, so
 //    savepoints and snapshots include them. A write from Swift was already decoded before it was sent, and
 //    `RecentRecords` keeps that result to save a second decoding.
-// 3. If a Redis client's command has stored a value that cannot be decoded, `RecordChecks` undoes the command. The
-//    further checks of the directive `tern-record-rules`, and the doctor's audit of the records, are in
-//    `Tern/Collections/Rules`.
+// 3. If a Redis client's command has stored a value that cannot be decoded, `RecordChecks` undoes the command. That
+//    file also describes the checks of unique indexes and references.
 // 4. `ChangeRecorder` notes the key, and its old and new index entries. After the transaction, `FootprintListeners`
 //    wakes each observer whose *footprint* contains one of them. A footprint is the set of keys and index ranges that
 //    the observer's closure has read.
@@ -132,6 +131,13 @@ package final class DerivedData {
     1 &<< UInt64(key.load(as: UInt8.self) &* 7 &+ (key + 1).load(as: UInt8.self))
   }
 
+  /// The `bit` of each prefix.
+  static func bits(of prefixes: some Sequence<[UInt8]>) -> UInt64 {
+    prefixes.reduce(0) { bits, prefix in
+      bits | prefix.withUnsafeBytes { $0.count < 2 ? .max : $0.baseAddress.map(bit) ?? 0 }
+    }
+  }
+
   /// A rollback removes the follower again.
   package func add(_ follower: any KeyFollower) {
     adopt(State(followers: followers + [follower], roots: state.roots + [nil]))
@@ -168,9 +174,7 @@ package final class DerivedData {
     for (slot, root) in zip(roots, state.roots) { slot.initialize(to: root) }
     followers = state.followers
     prefixes = followers.map(\.prefixes)
-    databases.hot.pointee.followedKeys = prefixes.joined().reduce(0) { bits, prefix in
-      bits | prefix.withUnsafeBytes { $0.count < 2 ? .max : $0.baseAddress.map(Self.bit) ?? 0 }
-    }
+    databases.hot.pointee.followedKeys = Self.bits(of: prefixes.joined())
   }
 
   /// - Parameter number: the position in `followers`
@@ -201,9 +205,10 @@ package final class DerivedData {
     }
   }
 
-  /// Whether a follower protects this key of database 0 from eviction.
+  /// Whether a follower or the catalog protects this key of database 0 from eviction.
   func keeps(_ key: UnsafeRawBufferPointer) -> Bool {
     prefixes.indices.contains { i in prefixes[i].contains { key.starts(with: $0) } && followers[i].keepsKeys }
+      || checks.keeps(key, in: databases[0].engine)
   }
 
   /// That of the first follower that has a reason. All are asked.
@@ -237,6 +242,7 @@ package final class DerivedData {
   ///
   /// - Parameter stored: replaces the stored followers
   func restart(stored: [any KeyFollower]? = nil) {
+    checks.keysWereReplaced(in: databases[0].engine)
     guard !followers.isEmpty || stored?.isEmpty == false else { return }
     generation += 1
     changes.noteAll()
@@ -279,6 +285,7 @@ package final class DerivedData {
 
   /// The keys and the adopted state are those of a `RestorePoint`.
   func resumeAfterRewind() {
+    checks.keysWereReplaced(in: databases[0].engine)
     let startsAgain: Bool = roots.contains { $0.pointee == nil }
     for (follower, root) in zip(followers, roots) {
       if root.pointee == nil { follower.keysWereReplaced() } else { follower.keysWereRestored() }

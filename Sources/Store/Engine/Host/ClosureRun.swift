@@ -12,16 +12,34 @@ package struct ClosureRun {
 
   /// Runs the program's code. The caller must undo its changes if this throws.
   ///
-  /// - Throws: the first error that was passed to `discard` during `body`, and otherwise the error of `body`
+  /// - Throws: the first error that was passed to `discard` during `body`, and otherwise the error of `body`, or that
+  ///   of a plain write which has broken a rule of the records
   @inline(__always)
   package func perform<Value>(_ body: () throws -> Value) throws -> Value {
     // A closure may call a custom command by its name, which is a run of its own.
     let outerReason: (any Error)? = engine.hostTransaction.discardReason.take()
     defer { if let outerReason { engine.hostTransaction.discardReason = outerReason } }
+    engine.hostTransaction.runDepth &+= 1
+    defer { leave() }
     let value: Value
-    do { value = try body() } catch { throw engine.hostTransaction.discardReason.take() ?? error }
+    do {
+      value = try body()
+      if engine.hostTransaction.hasDeferredChecks, engine.hostTransaction.runDepth == 1 {
+        try engine.derived.checks.runDeferredChecks()
+      }
+    } catch {
+      throw engine.hostTransaction.discardReason.take() ?? error
+    }
     if let reason: any Error = engine.hostTransaction.discardReason.take() { throw reason }
     return value
+  }
+
+  @inline(__always)
+  private func leave() {
+    engine.hostTransaction.runDepth &-= 1
+    if engine.hostTransaction.hasDeferredChecks, engine.hostTransaction.runDepth == 0 {
+      engine.derived.checks.dropDeferredChecks(in: engine)
+    }
   }
 
   /// Makes the current run end with `reason`, and returns it for the caller to throw. Has no effect outside a run.

@@ -51,6 +51,10 @@ struct HostTransaction {
   var failure: CommandError?
   /// The error with which the running closure must end, even if it catches it. See `ClosureRun`.
   var discardReason: (any Error)?
+  /// The number of nested `ClosureRun`s.
+  var runDepth: Int = 0
+  /// `RecordChecks` has something to check when the outermost run ends.
+  var hasDeferredChecks: Bool = false
 }
 
 extension Effects {

@@ -20,6 +20,8 @@ package enum Rehearsal {
     return engine.effects.capture(inDatabase: database, body) { engine.rollBackHostTransaction() }
   }
 
+  package static func isRunning(in engine: Engine) -> Bool { engine.hostTransaction.isRehearsal }
+
   /// Runs `body` at the time of the rehearsal, so that no key expires between its effects.
   package static func replay<Value>(in engine: Engine, at time: Int64, _ body: () throws -> Value) rethrows -> Value {
     let present: Int64 = engine.hot.pointee.now

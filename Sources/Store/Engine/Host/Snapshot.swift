@@ -33,7 +33,8 @@ package struct Snapshot: @unchecked Sendable {
     var found: [Entry] = []
     let matchesAll = pattern == [UInt8(ascii: "*")]
     databases[database].forEach { entry in
-      if !entry.isExpired(at: time), matchesAll || Glob.matches(pattern, entry.keyBytes) { found.append(entry) }
+      guard !entry.isExpired(at: time), matchesAll || Glob.matches(pattern, entry.keyBytes) else { return }
+      if pattern.withUnsafeBytes({ OwnKey.isListed(entry.keyBytes, by: $0) }) { found.append(entry) }
     }
     reply.array(found.count)
     for entry in found { reply.bulk(entry.keyBytes) }

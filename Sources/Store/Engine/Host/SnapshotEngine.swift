@@ -42,6 +42,9 @@ extension Engine {
     showTables(of: snapshot)
   }
 
+  /// Whether this engine only shows a snapshot.
+  var isView: Bool { heap.state.pointee.frozen == .max }
+
   func becomeView() {
     hot.pointee.accessMode = .untouched
     hot.pointee.heapBytesMax = .max
@@ -57,6 +60,7 @@ extension Engine {
       state.pointee.root = tree.root
       state.pointee.count = tree.count
       state.pointee.expiryCount = tree.expiryCount
+      state.pointee.receiptCount = Int32(truncatingIfNeeded: tree.receiptCount)
     }
   }
 }

@@ -16,7 +16,7 @@ final class Eviction {
   private static let poolMax = 16
   private static let keptPrefixes: [[UInt8]] = [
     "tern:ids:", "tern:version:", "tern:jobs:", "{tern:jobs}:", "tern:locks:", "{tern:locks}:", "__tern:once:",
-    "__tern:commit:",
+    "__tern:commit:", "tern:catalog",
     "{tern:cache}:tag:", "{tern:cache}:number", "{tern:cache}:horizon:",
   ].map { Array($0.utf8) }
   /// A search for a victim gives up after it has met this many keys that are kept.

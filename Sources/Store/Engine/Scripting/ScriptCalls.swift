@@ -8,7 +8,7 @@ extension Scripts {
       if stopReason != nil { throw .stopped }
       return try giveError(&lua, a, refusal.bytes ?? Array(refusal.line.utf8), raises: raises)
     }
-    if hot.pointee.followedKeys != 0 { try stopAfterRefusedRecord() }
+    if session.reply.bytes.first == UInt8(ascii: "-") { try stopAfterRefusedRecord() }
     try pauseBehindCommand()
     if session.reply.isCutOff { throw .outOfMemory }
     let reply = session.reply.bytes

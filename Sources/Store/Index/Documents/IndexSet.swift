@@ -44,7 +44,7 @@ package final class IndexSet: KeyFollower, @unchecked Sendable {
   /// Begins to index the documents, unless the engine does that already.
   package static func declare(_ schema: any DocumentSchema, in engine: Engine) {
     if IndexView(engine, where: { $0.schema === schema }) == nil {
-      engine.derived.checks.install(in: engine)
+      engine.derived.checks.guardKeys(beginningWith: schema.layout.prefix, in: engine)
       engine.derived.add(IndexSet(schema, clock: engine.monotonicNanoseconds))
     }
   }

@@ -122,6 +122,9 @@ package struct IndexView {
   /// Whether any key exists at the same moment.
   package func exists(_ key: RawBytes) -> Bool { keys.entry(key).map(isLive) ?? false }
 
+  /// Whether a key exists and has no lifetime.
+  package func lasts(_ key: RawBytes) -> Bool { keys.entry(key)?.hasExpiry == false }
+
   /// The value of a document that is in the indexes.
   package func value(of id: RawBytes) -> [UInt8]? {
     postings(of: id).bytes.isEmpty ? nil : entry(of: id)?.withStringBytes { Array($0) }
@@ -158,11 +161,12 @@ package struct IndexView {
   }
 
   /// The first document with these values in an index.
-  package func holder(of values: [UInt8], inIndex number: Int) -> Entry? {
+  package func holder(of values: [UInt8], inIndex number: Int, where counts: (Entry) -> Bool = { _ in true }) -> Entry?
+  {
     let index: Int = DocumentLayout.tree(ofIndex: number)
     var found: Entry?
     tree(index).walk(ByteRange(prefix: values)) { key in
-      found = entry(of: key.id(inTree: index))
+      found = entry(of: key.id(inTree: index)).flatMap { counts($0) ? $0 : nil }
       return found == nil
     }
     return found

@@ -25,7 +25,7 @@ package struct Postings {
   /// The key in the tree of documents; empty if the document is not there.
   var bytes: [UInt8] = []
 
-  init() {}
+  package init() {}
 
   /// - Parameter expiry: milliseconds since 1970
   package init(_ fields: FieldValues, id: RawBytes, expiry: Int64?, _ layout: DocumentLayout) throws(DocumentError) {

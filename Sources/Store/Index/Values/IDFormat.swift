@@ -2,7 +2,9 @@ internal import TernEngine
 
 /// How the part of a key after the prefix is stored in index entries: as the `FieldValues` of the id that it spells.
 /// Ids therefore sort like a field, and an entry needs no copy of the key.
-package enum IDFormat: Sendable {
+///
+/// The raw values are stored in the catalog.
+package enum IDFormat: String, Sendable {
   /// `7`, `-12`
   case integer
   /// `E621E1F8-C36C-495A-93FC-0C247A3E6E5F`

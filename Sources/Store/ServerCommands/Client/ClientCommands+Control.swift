@@ -132,7 +132,10 @@ extension ClientCommands {
           "CAPA <capability> [<capability> ...]",
           ["What the client can do. REDIRECT: a replica may send it to the primary."]
         ),
-        ("FORCE-RECORDS (ON|OFF)", ["Whether this connection may write records that the program cannot read."]),
+        (
+          "FORCE-RECORDS (ON|OFF)",
+          ["Whether this connection may break the rules of records, and change Tern's own keys."]
+        ),
         ("GETNAME", ["The connection's name."]),
         ("GETREDIR", ["The client that gets this one's invalidations."]),
         ("ID", ["The connection's id."]),

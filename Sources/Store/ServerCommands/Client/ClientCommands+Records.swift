@@ -6,7 +6,7 @@ extension ClientCommands {
   static let forceRecordsSpec = CommandSpec(
     "FORCE-RECORDS", arity: 3, flags: [.admin, .noScript, .noMulti, .loading, .stale], categories: [.dangerous],
     group: .connection,
-    since: "7.0.0", summary: "Says whether this connection may write records that the program cannot read.",
+    since: "7.0.0", summary: "Says whether this connection may break the rules of records.",
     complexity: "O(1)",
     arguments: [
       CommandArgument(

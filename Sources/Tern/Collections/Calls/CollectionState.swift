@@ -13,8 +13,13 @@ final class CollectionState: Sendable {
   let database: Int
   /// Why the collection was not declared.
   let refusal: TernError?
+  /// nil in a simulation and on a Redis Cluster.
+  let types: TypeRegistry?
+  private let name: String
 
-  init(_ keyspace: TernKeyspace, refusal: TernError?) {
+  init(_ keyspace: TernKeyspace, name: String, refusal: TernError?) {
+    self.name = name
+    types = keyspace.node?.types
     self.refusal = refusal
     self.keyspace = keyspace.with(consistency: .leader)
     instance = keyspace.instance
@@ -32,6 +37,7 @@ final class CollectionState: Sendable {
 
   func check() throws(TernError) {
     if let refusal { throw refusal }
+    try types?.check(collection: name)
     guard database == 0 else { throw .collectionOutsideDatabase0 }
   }
 }

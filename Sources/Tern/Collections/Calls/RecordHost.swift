@@ -93,14 +93,7 @@ struct NodeRecordHost: RecordHost {
   func declare(
     _ type: any Record.Type, commands: [any CustomCommand.Type], _ declare: @escaping @Sendable (Engine) -> Void
   ) {
-    // A handler may ask for the records on each request, and must not wait for the node's lock then.
-    guard !node.commands.declaredRecords.withLock({ $0.contains(ObjectIdentifier(type)) }) else { return }
-    guard !node.host.isInUse(by: HostThread.current) else {
-      return node.host.elsewhere { self.declare(type, commands: commands, declare) }
-    }
-    for command in commands { node.register(command) }
-    node.host.withCore { declare($0.engine) }
-    node.commands.declaredRecords.withLock { _ = $0.insert(ObjectIdentifier(type)) }
+    node.declareOnce(type, commands: commands) { declare($0.engine) }
   }
 
   nonisolated(nonsending) func read<Value: Sendable>(
@@ -128,5 +121,21 @@ struct NodeRecordHost: RecordHost {
       try await node.clock.sleep(for: .milliseconds(min(1 + round, 20)))
     }
     return true
+  }
+}
+
+extension Node {
+  /// Registers `commands` and runs `declare` under the lock, unless that has been done for this type.
+  func declareOnce(
+    _ type: Any.Type, commands own: [any CustomCommand.Type] = [], _ declare: @escaping @Sendable (NodeCore) -> Void
+  ) {
+    // A handler may ask for the type on each request, and must not wait for the node's lock then.
+    guard !commands.declaredTypes.withLock({ $0.contains(ObjectIdentifier(type)) }) else { return }
+    guard !host.isInUse(by: HostThread.current) else {
+      return host.elsewhere { self.declareOnce(type, commands: own, declare) }
+    }
+    for command in own { register(command) }
+    host.withCore(declare)
+    commands.declaredTypes.withLock { _ = $0.insert(ObjectIdentifier(type)) }
   }
 }

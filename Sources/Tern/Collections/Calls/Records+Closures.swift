@@ -88,7 +88,10 @@ extension Reader {
     if let known: AnyObject = trace?.schemas.first(where: { $0.type == type })?.schema {
       return unsafeDowncast(known, to: RecordSchema<Value>.self)
     }
-    try types?.claim(Value.collectionName, as: .collection, for: Value.self)
+    if let types {
+      try types.claim(Value.collectionName, as: .collection, for: Value.self)
+      try types.check(collection: Value.collectionName)
+    }
     trace?.schemas.append((type, RecordSchema<Value>.shared))
     return .shared
   }
@@ -222,28 +225,34 @@ extension Writer {
     return record
   }
 
-  /// Adds a record, or replaces whatever its key holds, including the lifetime. See
+  /// Adds a record, or replaces the stored one and its lifetime. Fields that this type does not know are kept. See
   /// ``TernRecords/upsert(_:expiresIn:fileID:line:)``.
   public borrowing func upsert<Value: Record>(_ record: Value, expiresIn lifetime: Duration? = nil) throws {
-    try put(withOwnID: record, lifetime, try reader.schema())
+    try put(withOwnID: record, lifetime, try reader.schema(), mayReplace: true)
   }
 
-  private borrowing func put<Value>(withOwnID record: Value, _ lifetime: Duration?, _ schema: RecordSchema<Value>)
-    throws
-  {
+  private borrowing func put<Value>(
+    withOwnID record: Value, _ lifetime: Duration?, _ schema: RecordSchema<Value>, mayReplace: Bool = false
+  ) throws {
     try reader.checkIDOnCopies(of: record, schema)
-    let key: RecordSchema<Value>.Key = try put(record, lifetime, schema)
+    let key: RecordSchema<Value>.Key = try put(record, lifetime, schema, mayReplace: mayReplace)
     if let use: IDUse = schema.idUse(of: key) { markUsed(use) }
   }
 
   @discardableResult
-  private borrowing func put<Value>(_ record: Value, _ lifetime: Duration?, _ schema: RecordSchema<Value>) throws
-    -> RecordSchema<Value>.Key
-  {
+  private borrowing func put<Value>(
+    _ record: Value, _ lifetime: Duration?, _ schema: RecordSchema<Value>, mayReplace: Bool = false
+  ) throws -> RecordSchema<Value>.Key {
     let key: RecordSchema<Value>.Key = try reader.key(record.id, schema)
-    let json: Bytes = try schema.encode(record, at: key, final: schema.versions.final(for: self))
+    let final: Int = schema.versions.final(for: self)
+    var json: Bytes = try schema.encode(record, at: key, final: final)
+    if mayReplace,
+      let old: Bytes = try assuming({ () throws(TernError) -> Bytes? in try? get(key.name, as: Bytes.self) })
+    {
+      json = try schema.keepingUnknownFields(of: old, in: json, for: record, at: key, final: final)
+    }
     try check(record, json, at: key, old: nil, schema)
-    try set(key.name, json, expiresIn: lifetime)
+    try storeRecord(json, at: key.name, expiresIn: lifetime)
     return key
   }
 
@@ -282,12 +291,11 @@ extension Writer {
       try change(&record)
     }
     try checkReferences(of: record, old: before, schema)
-    try replace(key.name, try checked(json, at: key, schema))
+    try replaceRecord(try checked(json, at: key, schema), at: key.name)
     return record
   }
 
-  /// Stores a changed record. Unlike `upsert`, it keeps the lifetime and the fields that this type does not know, and
-  /// never adds a record.
+  /// Stores a changed record. Unlike `upsert`, it keeps the lifetime, and never adds a record.
   ///
   /// Read the record in the same closure. Otherwise you overwrite the changes that others have made since you read it.
   ///
@@ -311,7 +319,11 @@ extension Writer {
     let schema: RecordSchema<Value> = try reader.schema()
     let record = RecordAddress(schema: schema, id: id, key: try schema.locate(schema.key(id), in: reader).name)
     try reader.require(record: record.key, schema)
-    guard schema.isReferredTo, exists(record.key) else { return delete(record.key) }
+    guard schema.isReferredTo, exists(record.key) else {
+      // Only the catalog may know of a reference to it.
+      let isTarget: Bool = record.key.withKeyspaceBytes(database.engine.derived.checks.isTarget)
+      return isTarget && database.peek(record.key) != nil ? delete(record.key) : removeRecord(at: record.key)
+    }
     try requireIndexes(ofReferences: schema)
     try delete(withReferrers: [record])
     return true
@@ -359,14 +371,16 @@ extension Writer {
     try requireIndexes(ofReferences: schema)
     try reader.coverTargets(of: record, old: old, schema)
     let broken: [TernError] = try schema.brokenReferences(
-      of: record, old: old, exists: { isPresent($0) }, candidates: { [try $0.find(in: reader, $1)] })
+      of: record, old: old, exists: { mayBeReferredTo($0) }, candidates: { [try $0.find(in: reader, $1)] })
     if let error: TernError = broken.first { throw error }
   }
 
-  /// As `exists`, but a follower's transaction does not depend on the key's value.
-  private borrowing func isPresent(_ key: Bytes) -> Bool {
-    guard let tracker: KeyTracker = reader.direct.tracker, tracker.ids != nil, database.peek(key) != nil else {
-      return exists(key)
+  /// Whether a reference may lead to the key: it exists, and has no lifetime. A follower's transaction does not depend
+  /// on the key's value.
+  borrowing func mayBeReferredTo(_ key: Bytes) -> Bool {
+    guard let tracker: KeyTracker = reader.direct.tracker, tracker.ids != nil, database.peek(key)?.hasExpiry == false
+    else {
+      return exists(key) && (runsOnCopies || database.peek(key)?.hasExpiry == false)
     }
     tracker.references.append(key)
     return true

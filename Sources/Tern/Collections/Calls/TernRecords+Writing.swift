@@ -56,10 +56,11 @@ extension TernRecords {
     try await withStore(meter: meter(.insert, fileID, line)) { try await $0.put(record, isNew: true, lifetime) }
   }
 
-  /// Adds a record, or replaces whatever its key holds, including its lifetime and fields that this type does not know.
-  /// To keep the lifetime and those fields, use ``update(_:fileID:line:_:)``.
+  /// Adds a record, or replaces whatever its key holds, including its lifetime. Fields that this type does not know are
+  /// kept, as in ``update(_:fileID:line:_:)``, which also keeps the lifetime.
   ///
-  /// - Throws: the errors of an insert, except that a taken id is not an error.
+  /// - Throws: the errors of an insert, except that a taken id is not an error; ``TernError/Code/newerVersion`` if the
+  ///   stored record has a later version.
   public func upsert(
     _ record: Value, expiresIn lifetime: Duration? = nil, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws {
@@ -96,6 +97,8 @@ extension TernRecords {
 
   /// Lets the record with this id expire after `lifetime`, or never if `lifetime` is nil. Returns whether the record
   /// was changed.
+  ///
+  /// - Throws: ``TernError/Code/reference`` if another record refers to the record.
   @discardableResult
   public func expire(
     _ id: Value.ID, in lifetime: Duration?, fileID: StaticString = #fileID, line: UInt = #line

@@ -7,7 +7,7 @@ extension TernKeyspace {
   /// The records of a type. See <doc:Collections>.
   ///
   /// The first call declares the type's indexes on this instance, so make it on every instance when the program starts.
-  /// The node builds the indexes in short steps.
+  /// The node builds the indexes in short steps. It also compares the type with the stored data: see ``SchemaChange``.
   ///
   /// The node also builds the indexes after a full sync or `SWAPDB`. During a build, awaited queries wait, and writes
   /// go on. A build logs its progress after two seconds.
@@ -27,27 +27,25 @@ public struct TernRecords<Value: Record>: TernSelecting {
   fileprivate init(in keyspace: TernKeyspace) {
     consistency = keyspace.consistency
     if let refusal: TernError = keyspace.refusal {
-      state = CollectionState(keyspace, refusal: refusal)
+      state = CollectionState(keyspace, name: schema.layout.name, refusal: refusal)
       return
     }
     keyspace.types?.warn(Value.nearMisses + schema.warnings)
     do { try keyspace.types?.claim(Value.collectionName, as: .collection, for: Value.self) } catch {
-      state = CollectionState(keyspace, refusal: error)
+      state = CollectionState(keyspace, name: schema.layout.name, refusal: error)
       return
     }
-    state = CollectionState(keyspace, refusal: nil)
+    state = CollectionState(keyspace, name: schema.layout.name, refusal: nil)
     state.obstacles?.noteDeclarations(of: schema)
     keyspace.declare(schema)
     state.host?.declare(Value.self, commands: [PutRecord.self]) { [schema] engine in
       IndexSet.declare(schema, in: engine)
       schema.search?.declare(in: engine)
-      (engine.delegate as? NodeCore)?.program.describeCollections = CollectionStatus.all
-      engine.derived.checks.adopt(DeclaredRules(), in: engine)
-      if let core = engine.delegate as? NodeCore, core.program.auditor == nil { core.program.auditor = RecordAudit() }
-      if schema.version > 1 {
-        (engine.delegate as? NodeCore)?.program.versions.merge(
-          [schema.layout.name: schema.version], uniquingKeysWith: max)
-      }
+      guard let core = engine.delegate as? NodeCore else { return }
+      core.program.describeCollections = CollectionStatus.all
+      if core.program.auditor == nil { core.program.auditor = RecordAudit() }
+      if schema.version > 1 { core.program.versions.merge([schema.layout.name: schema.version], uniquingKeysWith: max) }
+      if schema.isUsable { CatalogKeeper.declare(StoredType(schema), in: core) }
     }
   }
 
@@ -117,6 +115,7 @@ public struct TernRecords<Value: Record>: TernSelecting {
     guard state.database == 0, state.refusal == nil, schema.isUsable, state.successor?.cluster == nil else {
       return nil
     }
+    guard state.types?.refusesCollections != true else { return nil }
     guard let reads: NodeReads = state.reads else { return state.settledOnInstance(consistency) }
     return reads.settled(consistency)
   }

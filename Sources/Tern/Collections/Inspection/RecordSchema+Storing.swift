@@ -41,7 +41,7 @@ extension RecordSchema {
       let repaired: Bytes = try encode(record, at: key, final: versions.final(for: db))
       try db.check(record, repaired, at: key, old: nil, self)
       if let use: IDUse = idUse(of: key) { db.markUsed(use) }
-      return try db.replace(key.name, repaired)
+      return try db.replaceRecord(repaired, at: key.name)
     }
     try db.update(record)
   }

@@ -11,8 +11,8 @@ internal import TernSharding
 
 /// What the removal of a record does to the records that refer to it.
 ///
-/// The leader also applies these rules if you remove a record by its key with `store.delete(key)`. Its references also
-/// hold for a plain `set` or `delete` of a record's key in a follower's transaction.
+/// The rules also apply if your program removes a record by its key, as with `store.delete(key)`. A Redis client's
+/// command and a script never change other records, so they fail while any record refers to the key.
 public struct RecordRemovalRule: Hashable, Sendable {
   enum Action { case restrict, cascade, setNull }
 
@@ -31,12 +31,8 @@ extension Record {
   /// An index on a field that holds the id of another record, which must exist:
   /// `reference(\.project, to: Project.self)`.
   ///
-  /// The rule holds for writes from Swift, if the writing instance or the leader has declared this type's collection.
-  /// It does not apply to a record that expires. A Redis client's `SET` and `DEL` obey it only with
-  /// `tern-record-rules yes`.
-  ///
-  /// Expiry, and Redis clients without that setting, can therefore leave references to missing records.
-  /// ``TernRecords/problems()`` lists them.
+  /// The rule is stored with the data, and binds every writer. A record that others refer to cannot have a lifetime.
+  /// ``TernRecords/problems()`` lists broken references that are older than the rule.
   public static func reference<Target: Record>(
     _ field: KeyPath<Self, Target.ID>, to target: Target.Type, onDelete rule: RecordRemovalRule = .restrict
   ) -> RecordIndex<Self> {
@@ -45,12 +41,8 @@ extension Record {
 
   /// An index on an optional field that holds nil or the id of another record, which must exist.
   ///
-  /// The rule holds for writes from Swift, if the writing instance or the leader has declared this type's collection.
-  /// It does not apply to a record that expires. A Redis client's `SET` and `DEL` obey it only with
-  /// `tern-record-rules yes`.
-  ///
-  /// Expiry, and Redis clients without that setting, can therefore leave references to missing records.
-  /// ``TernRecords/problems()`` lists them.
+  /// The rule is stored with the data, and binds every writer. A record that others refer to cannot have a lifetime.
+  /// ``TernRecords/problems()`` lists broken references that are older than the rule.
   public static func reference<Target: Record>(
     _ field: KeyPath<Self, Target.ID?>, to target: Target.Type, onDelete rule: RecordRemovalRule = .restrict
   ) -> RecordIndex<Self> {
@@ -188,7 +180,7 @@ extension RecordSchema {
 
   func checkReferences(of json: RawBytes, at key: RawBytes, in database: TernEngine.Database) throws {
     guard let id: [UInt8] = layout.id(of: key) else { return }
-    func exists(_ target: Bytes) -> Bool { database.peek(target) != nil }
+    func exists(_ target: Bytes) -> Bool { database.peek(target)?.hasExpiry == false }
     // Only the sender can check a record that this version cannot read.
     guard targets(in: json, id: id).contains(where: { $0.map(exists) == false }),
       let record: Value = try? decode(inPlace: json, id: id)
@@ -216,9 +208,16 @@ extension RecordSchema {
       else { return nil }
       let keys: [Bytes]? = try reference.spellings(of: key).map { try candidates($0, reference.targetSchema()) }
       guard !(keys?.contains(where: exists) ?? exists(key)) else { return nil }
-      return TernError(
-        line: "REFERENCE '\(own)' refers to '\(key)' by its \(reference.name), but there is no such record")
+      return .brokenReference(from: own, to: key, by: reference.name)
     }
+  }
+}
+
+extension TernError {
+  static func brokenReference(from key: Bytes, to target: Bytes, by field: String) -> TernError {
+    TernError(
+      line:
+        "REFERENCE '\(key)' refers to '\(target)' by its \(field), but there is no such record, or it has a lifetime")
   }
 }
 
@@ -233,13 +232,23 @@ extension Writer {
     if let (referrer, target) = removal.obstacles.first {
       throw TernError(line: "REFERENCE '\(target)' cannot be removed, because '\(referrer.key)' refers to it")
     }
+    let engine: Engine = database.engine
+    let gaps: RuleGaps = engine.derived.checks.gaps
+    // A record that is gone already was removed by a plain write, which has its own check.
+    for record in removal.doomed where !gaps.all.isEmpty && database.peek(record.key) != nil {
+      do throws(CommandError) {
+        try gaps.check(removing: record.key.array, isRemovedToo: { removal.keys.contains(Bytes($0)) }, in: engine)
+      } catch {
+        throw refusal(error)
+      }
+    }
     if !removal.cleared.isEmpty {
       // A type may refuse nil. The earlier updates must not stay then, even if the closure catches the error.
-      try database.engine.runCustom("the removal of a record", for: nil) {
+      try engine.runCustom("the removal of a record", for: nil) {
         for referrer in removal.cleared { try referrer.clear(removal.keys, self) }
       }
     }
-    for record in removal.doomed { delete(record.key) }
+    for record in removal.doomed { removeRecord(at: record.key) }
     return removal.doomed.count
   }
 }

@@ -1,52 +1,55 @@
 internal import TernEngine
 internal import TernIndex
 
-/// `tern-record-rules`: compares the keys of a client's command before and after it.
+/// Checks plain writes against the rules of the program's types, by comparing a key before and after the write.
 ///
-/// Only new violations count, so that old ones can be repaired one by one. Nothing cascades, since a command must
-/// change only its own keys.
+/// Only new violations count, so that old ones can be repaired one by one.
 struct DeclaredRules: RecordRules {
   private typealias Step = () throws -> Void
 
-  func prepareCheck(of keys: [[UInt8]], for call: Call) -> Check? {
-    let engine: Engine = call.engine
-    let schemas: [any RuledSchema] = engine.ruledSchemas
+  func prepareCheck(of key: [UInt8], for write: PlainWrite, in engine: Engine) -> Check? {
     var steps: [Step] = []
-    for key in keys {
-      for schema in schemas {
-        if schema.hasRules, let step: Step = valueCheck(of: key, schema, in: engine) { steps.append(step) }
-        if schema.hasReferences, let step: Step = removalCheck(of: Bytes(key), schema, in: engine) {
-          steps.append(step)
-        }
-      }
-      if isCounter(key, of: schemas), let step: Step = counterCheck(of: Bytes(key), in: engine.database(0)) {
-        steps.append(step)
-      }
+    let schemas: [any RuledSchema] = engine.ruledSchemas
+    for schema in schemas where write.stores && schema.hasRules {
+      if let step: Step = valueCheck(of: key, schema, in: engine) { steps.append(step) }
+    }
+    // A follower's data may be old, so the leader applies the rules to the effects of a rehearsal.
+    if !Rehearsal.isRunning(in: engine), let step: Step = removalCheck(of: Bytes(key), schemas, for: write, in: engine)
+    {
+      steps.append(step)
     }
     guard !steps.isEmpty else { return nil }
-    return { refusal(for: call) { for step in steps { try step() } } }
+    return { refusal(for: write) { for step in steps { try step() } } }
   }
 
-  func checkRemoval(of keys: [[UInt8]], for call: Call) throws(CommandError) {
-    let schemas: [any RuledSchema] = call.engine.ruledSchemas
-    let error: CommandError? = refusal(for: call) {
-      for key in keys where call.database.peek(Bytes(key)) != nil {
-        if isCounter(key, of: schemas) { throw counterError(Bytes(key)) }
-        for schema in schemas { try requireNoReferrer(to: Bytes(key), schema, skipsUnreadable: false, in: call.engine) }
+  func checkRemoval(of key: [UInt8], for write: PlainWrite, in engine: Engine) throws(CommandError) {
+    let error: CommandError? = refusal(for: write) {
+      for schema in engine.ruledSchemas where schema.hasReferences {
+        try requireNoReferrer(to: Bytes(key), schema, skipsUnreadable: false, in: engine)
       }
     }
     if let error { throw error }
   }
 
-  func constrains(_ key: UnsafeRawBufferPointer, in engine: Engine) -> Bool {
-    engine.ruledSchemas.contains { $0.hasRules && $0.layout.id(of: key) != nil }
+  func check(_ gap: RuleGap, storing json: [UInt8], at key: [UInt8], replacing old: [UInt8]?, in engine: Engine)
+    throws(CommandError) -> Bool
+  {
+    try CommandError.converting {
+      try DeepStack.run { try StandInSchema.check(gap, storing: json, at: key, replacing: old, in: engine) }
+    }
   }
 
-  private func refusal(for call: Call, _ check: () throws -> Void) -> CommandError? {
+  func check(_ gap: RuleGap, removing key: [UInt8], isRemovedToo: ([UInt8]) -> Bool, in engine: Engine)
+    throws(CommandError) -> Bool
+  {
+    try CommandError.converting { try StandInSchema.check(gap, removing: key, isRemovedToo: isRemovedToo, in: engine) }
+  }
+
+  private func refusal(for write: PlainWrite, _ check: () throws -> Void) -> CommandError? {
     do { try DeepStack.run(check) } catch {
       let refusal = CommandError(thrownBy: error)
       // These errors name another record, which this user may have no right to know of.
-      guard call.readableKeys != nil, let code: TernError.Code = (error as? TernError)?.code,
+      guard write.hidesOtherKeys, let code: TernError.Code = (error as? TernError)?.code,
         [.duplicate, .notConvertible, .newerVersion].contains(code)
       else { return refusal }
       let reason: String =
@@ -56,24 +59,23 @@ struct DeclaredRules: RecordRules {
     return nil
   }
 
-  // MARK: records
-
   private func valueCheck(of key: [UInt8], _ schema: any RuledSchema, in engine: Engine) -> Step? {
     guard let id: [UInt8] = key.withUnsafeBytes(schema.layout.id),
       let view = IndexView(engine, where: { $0.schema === schema })
     else {
       return nil
     }
-    func value() -> [UInt8]? {
-      guard let entry: Entry = engine.database(0).peek(Bytes(key)), entry.type == .string else { return nil }
-      return entry.withStringBytes {
-        $0.count > DocumentLayout.documentBytesMax || DocumentLayout.isForeign($0) ? nil : Array($0)
-      }
-    }
-    let old: [UInt8]? = value()
+    let old: [UInt8]? = engine.database(0).checked.record(at: key)
     let held: Postings? = view.progress == nil ? id.withUnsafeBytes(view.livePostings) : nil
     return {
-      guard let json: [UInt8] = value(), json != old else { return }
+      guard let json: [UInt8] = engine.database(0).checked.record(at: key), json != old else { return }
+      // Nobody can tell whether an unreadable record obeys the rules.
+      do {
+        _ = try id.withUnsafeBytes { id in try json.withUnsafeBytes { try schema.fields(of: $0, id: id) } }
+      } catch let error as DocumentError {
+        throw key.withUnsafeBytes { RecordChecks.refusal(ofUnreadable: $0, error.reason) }
+      }
+      guard !Rehearsal.isRunning(in: engine) else { return }
       try schema.checkChange(from: old, to: json, id: id, in: view)
       guard schema.layout.hasUniqueIndex else { return }
       try id.withUnsafeBytes {
@@ -82,20 +84,28 @@ struct DeclaredRules: RecordRules {
     }
   }
 
-  /// A first lifetime counts as a removal.
-  ///
-  /// - Parameter schema: the type that may refer to the key
-  private func removalCheck(of key: Bytes, _ schema: any RuledSchema, in engine: Engine) -> Step? {
-    guard let target: RecordAddress = key.withKeyspaceBytes(schema.target),
+  /// A first lifetime counts as a removal that cannot cascade.
+  private func removalCheck(of key: Bytes, _ schemas: [any RuledSchema], for write: PlainWrite, in engine: Engine)
+    -> Step?
+  {
+    guard let target: RecordAddress = schemas.lazy.compactMap({ key.withKeyspaceBytes($0.target) }).first,
       let entry: Entry = engine.database(0).peek(key)
     else {
       return nil
     }
     let hadExpiry: Bool = entry.hasExpiry
-    let skips: Bool = schema === target.schema && target.isUnreadable(in: engine)
+    let isUnreadable: Bool = target.isUnreadable(in: engine)
     return {
-      if let entry: Entry = engine.database(0).peek(key), hadExpiry || !entry.hasExpiry { return }
-      try requireNoReferrer(to: key, schema, skipsUnreadable: skips, in: engine)
+      let entry: Entry? = engine.database(0).peek(key)
+      if let entry, hadExpiry || !entry.hasExpiry { return }
+      guard entry != nil || !write.cascades else {
+        let checked: [Bytes] = isUnreadable ? [Bytes(target.schema.layout.prefix)] : []
+        try Writer(engine, 0, coder: JSONValueCoder()).delete(withReferrers: [target], checked: checked)
+        return
+      }
+      for schema in schemas where schema.hasReferences {
+        try requireNoReferrer(to: key, schema, skipsUnreadable: isUnreadable && schema === target.schema, in: engine)
+      }
     }
   }
 
@@ -108,30 +118,6 @@ struct DeclaredRules: RecordRules {
     throw CommandError(
       "REFERENCE '\(printable(key.array))' cannot be removed or expire, because a record of '\(schema.layout.name)' "
         + "refers to it. RECORDS DELETE applies the declared rules")
-  }
-
-  // MARK: counters
-
-  private func isCounter(_ key: [UInt8], of schemas: [any RuledSchema]) -> Bool {
-    let name: ArraySlice<UInt8> =
-      key.first == UInt8(ascii: "{") ? key.drop { $0 != UInt8(ascii: "}") }.dropFirst() : key[...]
-    return name.starts(with: "tern:".utf8) && schemas.contains { name.elementsEqual($0.layout.counterKey.array) }
-  }
-
-  /// nil for a broken counter, which any write may repair.
-  private func counterCheck(of key: Bytes, in database: TernEngine.Database) -> Step? {
-    guard let last: Int = database.lastID(at: key), last < .max else { return nil }
-    return {
-      guard let new: Int = database.lastID(at: key), (last ..< .max).contains(new),
-        database.peek(key)?.hasExpiry != true
-      else {
-        throw counterError(key)
-      }
-    }
-  }
-
-  private func counterError(_ key: Bytes) -> CommandError {
-    CommandError("ERR '\(key)' is a counter of ids, which can only be raised")
   }
 }
 

@@ -107,10 +107,10 @@ final class RecordAudit: RecordAuditor {
       sample.append(schema.idUse(ofID: hit.id))
       return sample.count < sampledIDs
     }
-    let shared: Int = engine.database(0).lastID(at: schema.layout.counterKey) ?? 0
+    let shared: Int = engine.database(0).checked.counter(at: schema.layout.counterKey.array) ?? 0
     for use in sample.compactMap(\.self) + [IDUse(counter: schema.layout.counterKey, last: 0)] {
       let subject: String = "The counter of ids '\(use.counter)'"
-      guard let last: Int = engine.database(0).lastID(at: use.counter), last < .max else {
+      guard let last: Int = engine.database(0).checked.counter(at: use.counter.array), last < .max else {
         return ("\(subject) does not hold a usable number, so inserts fail. Set it to at least \(use.last).", true)
       }
       guard max(last, shared) < use.last else { continue }

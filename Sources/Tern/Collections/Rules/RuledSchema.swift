@@ -12,7 +12,7 @@ protocol RuledSchema: NamedSchema {
   func removalRules(for collection: String) -> [RecordRemovalRule]
   /// Whether one of its records refers to the key, other than the record at that key.
   func refers(to key: Bytes, skipsUnreadable: Bool, in view: IndexView) throws -> Bool
-  /// Throws if the record has gained a dangling reference, or has left its partition.
+  /// Throws if the record has gained a reference to a record that is missing or will expire, or has left its partition.
   func checkChange(from old: [UInt8]?, to json: [UInt8], id: [UInt8], in view: IndexView) throws
   func hasDanglingReference(_ json: RawBytes, in view: IndexView) -> Bool
   /// The counter that must have reached this id, if any.
@@ -45,7 +45,7 @@ extension RecordSchema: RuledSchema {
       throw TernError.partitionChanges(try key(record.id).name)
     }
     if let error: TernError = try brokenReferences(
-      of: record, old: before, exists: { $0.withKeyspaceBytes(view.exists) }
+      of: record, old: before, exists: { $0.withKeyspaceBytes(view.lasts) }
     ).first {
       throw error
     }
@@ -62,13 +62,4 @@ extension RecordSchema: RuledSchema {
 extension Engine {
   /// The declared types, in the order of their declaration.
   var ruledSchemas: [any RuledSchema] { derived.followers.compactMap { ($0 as? IndexSet)?.schema as? any RuledSchema } }
-}
-
-extension TernEngine.Database {
-  /// The last id of a counter: 0 if the key does not exist, and nil if it does not hold an integer.
-  func lastID(at counter: Bytes) -> Int? {
-    guard let entry: Entry = peek(counter) else { return 0 }
-    return entry.type == .string
-      ? entry.withStringBytes { $0.count <= 20 ? Decimal.parse($0).map { Int($0) } : nil } : nil
-  }
 }

@@ -31,8 +31,11 @@ public protocol Record: Codable, Sendable, _CheckedRecordDeclarations {
   /// examples are `ticket:02` and `ticket:count`.
   static var collectionName: String { get }
 
-  /// Whether `maxmemory-policy` may remove records, as from a cache. False by default.
+  /// Whether `maxmemory-policy` may remove records that nothing refers to, as from a cache. False by default.
   static var isEvictable: Bool { get }
+
+  /// The fields and rules that this type has given up on purpose. None by default. See ``SchemaChange``.
+  static var schemaChanges: [SchemaChange] { get }
 }
 
 extension Record {
@@ -46,6 +49,9 @@ extension Record {
   /// False by default, so `maxmemory-policy` does not remove the records.
   public static var isEvictable: Bool { false }
 
+  /// None by default.
+  public static var schemaChanges: [SchemaChange] { [] }
+
   /// An index on one or several fields. It serves conditions on its first fields, and an order by the remaining ones.
   /// An array has an entry for each element.
   ///
@@ -57,16 +63,15 @@ extension Record {
     return RecordIndex(fields: all, isUnique: false)
   }
 
-  /// A unique index on one or several fields. It serves queries as ``index(_:)`` does, and a write from Swift fails
+  /// A unique index on one or several fields. It serves queries as ``index(_:)`` does, and a write fails
   /// with ``TernError/Code/duplicate`` if another record has the same values. Records with nil in one of the fields
   /// never conflict.
   ///
-  /// Duplicates that predate the index, or that a Redis client writes without `tern-record-rules`, stay in the
-  /// collection. ``TernRecords/problems()`` lists them.
+  /// The index is stored with the data, and binds every writer. Duplicates that are older than the index stay in the
+  /// collection, and ``TernRecords/problems()`` lists them.
   ///
-  /// The leader's unique indexes hold for all instances. An index that the leader lacks, as during a deploy, holds only
-  /// for the instances that declare it. If the leader is a server rather than your program, concurrent writes can get
-  /// past the index, and the log says so.
+  /// A Redis server or a `tern-server` as the leader does not learn your rules. Concurrent writes can then get past the
+  /// index, and the log says so.
   public static func unique<each Field: IndexField>(_ fields: repeat KeyPath<Self, each Field>) -> RecordIndex<Self> {
     RecordIndex(fields: index(repeat each fields).fields, isUnique: true)
   }

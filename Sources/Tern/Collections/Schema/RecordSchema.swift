@@ -254,10 +254,28 @@ final class RecordSchema<Value: Record>: NamedSchema {
       try checkEntries(fields, id: key.id)
       return Bytes(json)
     } catch {
-      throw TernError(
-        (error.cause as? TernError)?.code == .notFinal ? .notFinal : .notEncodable,
-        "the record for '\(key.name)' \(error.reason)")
+      let cause: TernError.Code? = (error.cause as? TernError)?.code
+      let code: TernError.Code = [.notFinal, .newerVersion].first { $0 == cause } ?? .notEncodable
+      throw TernError(code, "the record for '\(key.name)' \(error.reason)")
     }
+  }
+
+  /// The JSON with which an upsert replaces `old`.
+  ///
+  /// - Parameter json: the record as `encode` has returned it without `old`
+  /// - Throws: ``TernError/Code/newerVersion`` if only a later version of the type can read `old`.
+  func keepingUnknownFields(of old: Bytes, in json: Bytes, for record: Value, at key: Key, final: Int)
+    throws(TernError) -> Bytes
+  {
+    let isKept: Bool = old.withKeyspaceBytes { old in json.withKeyspaceBytes { JSONMembers.areKept(of: old, in: $0) } }
+    guard !isKept else { return json }
+    let merged: Bytes = try encode(record, at: key, final: final, replacing: old)
+    guard version == 1, case let known = Set(columns.map(\.name)), !known.isEmpty,
+      (try? decode(old.array, id: key.id)) == nil
+    else { return merged }
+    // Only decoding finds the unknown fields of nested values, so an unreadable record keeps just the outermost ones.
+    let completed = Bytes(JSONFields.adding(from: old.array, except: known, to: merged.array))
+    return completed.count <= DocumentLayout.documentBytesMax ? completed : merged
   }
 
   private func checkEntries(_ fields: FieldValues, id: [UInt8]) throws(DocumentError) {

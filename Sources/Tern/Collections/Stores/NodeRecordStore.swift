@@ -202,6 +202,9 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
     var change: KeyChange = try change(
       to: record, try schema.encode(record, at: key, final: final), at: key, old: nil, final: final)
     change.condition = isNew ? .new : .any
+    if !isNew {
+      change.merge = { [schema] in try schema.keepingUnknownFields(of: $0, in: $1, for: record, at: key, final: final) }
+    }
     change.milliseconds = lifetime?.wholeMilliseconds ?? 0
     // A rehearsal compares the partition keys, and shows `slotCheck` an id with a hash tag.
     if !isNew && schema.clusterLayout.partitionField != nil
@@ -214,6 +217,7 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
 
   private func change(to record: Value, _ json: Bytes, at key: Key, old: Value?, final: Int) throws -> KeyChange {
     var change = KeyChange(key: key.name, action: .set(json), uniqueIndexes: schema.uniqueIndexes)
+    change.isRecord = true
     if schema.hasRules || instance.checksSlots {
       change.check = { [schema] db in try db.check(record, json, at: key, old: old, schema) }
     }

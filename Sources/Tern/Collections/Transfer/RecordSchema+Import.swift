@@ -103,7 +103,7 @@ extension RecordSchema: ImportingSchema {
     guard let stored: Bytes = try db.get(key, as: Bytes.self), let id: [UInt8] = key.withKeyspaceBytes(layout.id),
       let record: Value = try? decode(stored.array, id: id)
     else { return nil }
-    return try brokenReferences(of: record) { db.exists($0) }.first
+    return try brokenReferences(of: record) { db.mayBeReferredTo($0) }.first
   }
 
   // MARK: finding the record of a row
@@ -173,12 +173,12 @@ extension RecordSchema: ImportingSchema {
       }
     }
     if updated != nil, lifetime == nil {
-      try db.replace(key.name, stored)
+      try db.replaceRecord(stored, at: key.name)
     } else {
       if lifetime == nil, old != nil, case .limited? = db.lifetime(of: key.name) {
         batch.warnings.add("the record has lost its lifetime; \(batch.advice.keepFields)", line: row.line)
       }
-      try db.set(key.name, stored, expiresIn: lifetime)
+      try db.storeRecord(stored, at: key.name, expiresIn: lifetime)
       if lifetime == nil { batch.lastKey = key.name }
     }
     noteID(of: key, &batch, in: db)
@@ -270,7 +270,7 @@ extension RecordSchema: ImportingSchema {
     if defers {
       var hasDeferred: Bool = false
       let broken: [TernError] = try brokenReferences(of: record, old: before) { target in
-        if db.exists(target) { return true }
+        if db.mayBeReferredTo(target) { return true }
         hasDeferred = true
         return batch.references == .deferred || target.array.starts(with: layout.prefix)
       }

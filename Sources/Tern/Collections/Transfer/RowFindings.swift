@@ -63,7 +63,7 @@ struct RowFindings {
     let layout: DocumentLayout = schema.layout
     var candidates: [Int64] = []
     let elsewhere: [TernError] = try schema.brokenReferences(of: record, old: before) { target in
-      if db.exists(target) { return true }
+      if db.mayBeReferredTo(target) { return true }
       guard target.array.starts(with: layout.prefix) else { return false }
       candidates.append(Self.hash(of: target, layout))
       return true
@@ -72,7 +72,7 @@ struct RowFindings {
     for candidate in candidates {
       // The record may exist under another spelling of its id.
       let broken: [TernError] = try schema.brokenReferences(of: record, old: before) { target in
-        Self.hash(of: target, layout) != candidate || db.exists(target)
+        Self.hash(of: target, layout) != candidate || db.mayBeReferredTo(target)
       }
       if let error: TernError = broken.first { missing.append((candidate, error)) }
     }

@@ -18,7 +18,7 @@ internal import TernQuorum
 ///
 /// The *final* version chooses among them. It is an ordinary key, so replicas, backups and mirrors get it in order with
 /// the records. Each write of a ``Reversible`` type depends on that key, and the leader checks it like any other
-/// condition.
+/// condition. It also decides which version's rules in the `Catalog` bind the instances that lack the type.
 final class RecordVersions: Sendable {
   /// The version of the type.
   let current: Int
@@ -32,7 +32,7 @@ final class RecordVersions: Sendable {
     current = (type as? any Versioned.Type)?.version ?? 1
     older = (type as? any Reversible.Type)?.olderVersions ?? []
     isReversible = !older.isEmpty
-    key = Bytes("tern:version:" + type.collectionName)
+    key = Bytes(OwnKey.versionPrefix + type.collectionName.utf8)
   }
 
   /// The version in which new records are stored.

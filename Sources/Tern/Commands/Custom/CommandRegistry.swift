@@ -22,8 +22,8 @@ final class CommandRegistry: CommandHost {
   package let coder: any ValueCoder
   let commits: NodeCommitDriver
   let types: TypeRegistry
-  /// The record types whose indexes the engine has.
-  let declaredRecords: Mutex<Set<ObjectIdentifier>> = Mutex([])
+  /// The record types whose indexes the engine has, and the job types that it knows.
+  let declaredTypes: Mutex<Set<ObjectIdentifier>> = Mutex([])
 
   init(host: NodeHost, coder: any ValueCoder, closures: SlowCallLog) {
     self.host = host

@@ -32,6 +32,8 @@ final class ClosureWrite {
   /// The time at which the leader wants the next rehearsal to run, in milliseconds since 1970. The leader sets it when
   /// it pauses all other writers for this call.
   private var rehearsalTime: Int64?
+  /// Whether the leader lacks a rule, and has asked which ones the rehearsal checks.
+  private var namesCheckedRules: Bool = false
   /// The ids that the caller obtained before the closure ran. The leader checks them along with the closure's own ids.
   var usedIDs: [IDUse] = []
 
@@ -59,6 +61,7 @@ final class ClosureWrite {
       return nil
     case .verdict(.conflict(_, let time)): rehearsalTime = time
     case .verdict(.ids(let last, let term)): ids?.take(last, term: term)
+    case .verdict(.unchecked): namesCheckedRules = true
     case .verdict(.staleIDs):
       ids?.noteRefusal()
       if let request: CommitRequest = ids?.makeRequest() { return request }
@@ -158,7 +161,7 @@ final class ClosureWrite {
       referee.reservations.endBatch()
       if let notReadyReason { return .pause(notReadyReason) }
       if !hasEffects, ShortcutPlants.has(.leaderReturnsUncommitted) { return nil }
-      departure = pump.driver.withQueue { $0.adopt(call, hasEffects: hasEffects, holds: pump.holds) }
+      departure = pump.driver.withQueue { $0.adopt(call, hasEffects: hasEffects, lookup: pump.receiptNumber) }
       try referee.keep([.applied([])], as: departure?.batch.receipt, in: db)
       return .commit
     }
@@ -204,6 +207,7 @@ final class ClosureWrite {
     var pendingByteCount: Int = 0
     var writes: PendingWrites?
     var needsOwnSavepoint: Bool = false
+    engine.derived.checks.sawPlainWrite = false
     let isPlanted: Bool = TransactionPlants.has(.expiresOnFollower)
     var effects: [UInt8] = Rehearsal.run(in: engine, database: call.options.database, removesExpiredOnRead: isPlanted) {
       let start: Int = engine.effects.pendingBytes.count
@@ -249,6 +253,10 @@ final class ClosureWrite {
       // If a second run of this closure could not build on the first run's writes, as when both use the same hash,
       // chaining is useless. Such a closure goes through the key's queue alone.
       call.chains = call.reruns < Self.chainedRunsMax && writes?.admits(reads) != false
+    }
+    if namesCheckedRules {
+      // Only the typed calls check their rules in a rehearsal.
+      entry.footprint.name(checkedRules: engine.derived.checks.sawPlainWrite ? [] : pump.core.program.rules)
     }
     return .send(entry)
   }

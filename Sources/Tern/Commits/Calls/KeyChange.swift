@@ -24,7 +24,8 @@ struct KeyChange {
   var condition: Condition = .any
   /// The key's time to live in milliseconds, or 0 if it does not expire.
   var milliseconds: Int64 = 0
-  /// The keys of the records that the new value refers to. The write only applies if they all exist.
+  /// The keys of the records that the new value refers to. The write only applies if they all exist, and have no
+  /// lifetime.
   var references: [Bytes] = []
   /// A further condition: another key that must hold the given value, or be absent if the value is nil.
   var dependency: (key: Bytes, value: Bytes?)?
@@ -35,6 +36,11 @@ struct KeyChange {
   /// Checks the record's rules, such as unique indexes and references, on this instance's data. It only runs when the
   /// change is run as a closure: if the leader cannot make the checks, or to explain a missing reference.
   var check: ((borrowing Writer) throws -> Void)?
+  /// Whether the value is a record that its type has encoded.
+  var isRecord: Bool = false
+  /// For an upsert: returns the new value with the fields of the old one that the type does not know. It only runs when
+  /// the change is run as a closure, which the leader asks for if a field would be lost.
+  var merge: ((_ old: Bytes, _ new: Bytes) throws -> Bytes)?
   /// Whether the change must run as a closure, because `check` enforces rules that the leader does not know.
   var needsRehearsal: Bool = false
 
@@ -110,8 +116,11 @@ struct KeyChange {
     switch (action, condition) {
     case (.nothing, _): break
     case (.delete, _): db.delete(key)
-    case (.set(let value), .equal): try db.replace(key, value)
-    case (.set(let value), _): try db.set(key, value, expiresIn: milliseconds > 0 ? .milliseconds(milliseconds) : nil)
+    case (.set(let value), .equal): try isRecord ? db.replaceRecord(value, at: key) : db.replace(key, value)
+    case (.set(var value), _):
+      let lifetime: Duration? = milliseconds > 0 ? .milliseconds(milliseconds) : nil
+      if let merge, let old: Bytes = try? db.get(key, as: Bytes.self) { value = try merge(old, value) }
+      try isRecord ? db.storeRecord(value, at: key, expiresIn: lifetime) : db.set(key, value, expiresIn: lifetime)
     }
     for use in ids { db.markUsed(use) }
     return true

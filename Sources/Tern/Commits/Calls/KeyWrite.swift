@@ -78,12 +78,21 @@ struct KeyWrite {
     default: break
     }
     if let request: CommitRequest = try prepareChange(for: call, driver: driver, prepare: prepare) { return request }
-    if change?.needsRehearsal == true { fallBackToClosure() }
+    if change?.needsRehearsal == true || !call.leader.isHere && mayEraseFields { fallBackToClosure() }
     guard let write: ClosureWrite = closure else { return change.map { .send($0.entry) } }
     guard let change else { return nil }
     call.chains = false
     write.usedIDs = change.ids
     return try write.attempt(call, driver: driver) { isWritten = try change.apply(in: $0) }
+  }
+
+  /// Whether this instance's data show that an upsert lacks a field of the stored record. The leader checks that too,
+  /// but only after a round trip, and not if it runs 0.7.0.
+  private var mayEraseFields: Bool {
+    guard closure == nil, let change, change.merge != nil, case .set(let new) = change.action,
+      let old: Bytes = host.newestSnapshot?.find(change.key)?.copy
+    else { return false }
+    return !old.withKeyspaceBytes { old in new.withKeyspaceBytes { JSONMembers.areKept(of: old, in: $0) } }
   }
 
   private mutating func fallBackToClosure() { closure = closure ?? ClosureWrite(host, at: CallSite(#fileID, #line)) }
@@ -143,7 +152,9 @@ struct KeyWrite {
       if case .unknown = core.leaderAddress { return nil }
       let isReadable: Bool =
         core.hostRefusal(writes: false, now: pump.time) == nil && database < core.engine.databaseCount
-      guard isReadable, let stored: Int = core.engine.database(database).lastID(at: counter) else { return nil }
+      guard isReadable, let stored: Int = core.engine.database(database).checked.counter(at: counter.array) else {
+        return nil
+      }
       _ = ids?.newID(from: counter, stored: stored, span: 1, database: database) { $0.adding(1) }
       return nil
     }

@@ -97,7 +97,8 @@ enum Verdict {
   case ids([Int], term: Int)
   /// The entry was not applied, because other calls may have received its ids.
   case staleIDs
-  /// The entry was not applied, because the leader cannot check the unique indexes that the entry relies on.
+  /// The entry was not applied, because the leader cannot check one of the rules, or because an upsert may erase
+  /// fields. The sender runs the write as a closure, and names the rules that it has checked.
   case unchecked
 
   var replyByteCount: Int { if case .applied(let replies) = self { replies.count } else { 0 } }

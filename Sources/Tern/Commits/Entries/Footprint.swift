@@ -10,6 +10,7 @@ struct Footprint {
   /// The condition that one key must meet on the leader.
   enum State {
     case absent
+    /// The key exists and has no lifetime, so that a record may refer to it.
     case present
     /// The key holds this string. `expiry` is its required expiry time in milliseconds since 1970, or 0 if it must not
     /// expire, or nil if the expiry time does not matter.

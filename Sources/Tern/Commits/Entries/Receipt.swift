@@ -14,7 +14,7 @@ internal import TernEngine
 /// do not depend on the time of day, so they survive a jump of the clock. Long results in them do not count towards
 /// `maxmemory`.
 struct Receipt {
-  static let prefix: String = "__tern:commit:"
+  static let prefix: String = String(decoding: OwnKey.receiptPrefix, as: UTF8.self)
   /// The receipt lifetime in a batch. Leaders ignore its duration, but the batch format of 0.7.0 has the field.
   private static let centuryMilliseconds: Int = 3_155_760_000_000
 
@@ -24,15 +24,19 @@ struct Receipt {
   /// Whether the key already held a committed receipt when this batch was sent. If so, every later leader has the key,
   /// unless somebody has removed it.
   var replacesEarlier: Bool = false
+  /// The number of the last flush that the sender had seen when it sent this batch (`OwnKey.flushMark`); 0 if none. It
+  /// is only sent if `replacesEarlier` is false.
+  var lastFlush: Int = 0
 
-  /// The value of the lifetime field in a request. One extra millisecond encodes `replacesEarlier`, because 0.7.0 would
-  /// refuse a batch with an additional field.
-  var milliseconds: Int { Self.centuryMilliseconds + (replacesEarlier ? 1 : 0) }
+  /// The value of the lifetime field in a request. It also carries the two properties above, because 0.7.0 would refuse
+  /// a batch with an additional field. One extra millisecond means `replacesEarlier`, and an even number `lastFlush`.
+  var milliseconds: Int { Self.centuryMilliseconds &+ (replacesEarlier ? 1 : 2 &* lastFlush) }
 
   init(key: Bytes, number: Int, milliseconds: Int = 0) {
     self.key = key
     self.number = number
     replacesEarlier = milliseconds == Self.centuryMilliseconds + 1
+    lastFlush = (max(milliseconds, Self.centuryMilliseconds) - Self.centuryMilliseconds) / 2
   }
 
   /// Returns the batch number in the receipt stored at `key`, or nil if the key holds no receipt.

@@ -1,7 +1,7 @@
 internal import TernEngine
 
 // Decides what a missing receipt proves. A receipt is the key in which the leader stores the outcome of a batch, and a
-// sender asks for it after a lost answer. Receipts neither expire nor are evicted, but a flush, DEL or SWAPDB can
+// sender asks for it after a lost answer. Receipts neither expire nor are evicted, but a flush or SWAPDB can
 // remove them. So a missing receipt does not always mean that the batch was not applied.
 
 extension Receipt {
@@ -17,7 +17,12 @@ extension Receipt {
   func recoverVerdicts(in database: TernEngine.Database) throws(CommandError) -> [Verdict] {
     guard !TransactionPlants.has(.expiresReceipts) else { return [] }
     if let value: [UInt8] = lastValue(in: database.engine.log) { return try verdicts(in: value) ?? [] }
-    if database.peek(key) == nil { try checkAbsence() }
+    guard database.peek(key) == nil else { return [] }
+    try checkAbsence()
+    // A flush may have removed the very first receipt under this key.
+    if let flush: Int64 = Self.number(at: Bytes(OwnKey.flushMark), in: database), flush != lastFlush {
+      throw CommandError("ERR a flush may have removed '\(key)'")
+    }
     return []
   }
 

@@ -51,7 +51,10 @@ extension Writer {
   }
 
   borrowing func setCounter(_ key: Bytes, from stored: Int, to value: Int) throws(TernError) {
-    if stored >= 0 { try increment(key, by: value - stored) } else { try set(key, value) }
+    guard stored >= 0 else { return try set(key, value) }
+    _ = try key.withKeyspaceBytes { (name) throws(TernError) in
+      try changingChecked(name).increment(name, value - stored)
+    }
   }
 
   /// Whether it is worth calling `useOnly` to declare the hash fields that the closure reads. This is true on a Redis

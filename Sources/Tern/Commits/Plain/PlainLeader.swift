@@ -25,7 +25,15 @@ struct PlainLeader {
     async throws -> Bool
   {
     switch basis {
-    case .nothing: return try await write(try first ?? prepare(nil, 0))
+    case .nothing:
+      var change: KeyChange = try first ?? prepare(nil, 0)
+      // MGET answers with nil for a key of another type, which an upsert replaces.
+      if let merge = change.merge, case .set(let new) = change.action,
+        let old: Bytes = try await store.run(.command("MGET", change.key))[0].bytes
+      {
+        change.action = .set(try merge(old, new))
+      }
+      return try await write(change)
     case .newID(let counter):
       if let first, try await write(first) { return true }
       var step: Int = 1

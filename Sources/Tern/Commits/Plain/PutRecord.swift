@@ -64,14 +64,15 @@ struct PutRecord: CustomCommand {
     let engine: Engine = db.database.engine
     try CommitCommand.checkSender(engine.caller.flatMap { engine.access.users[$0] }, of: Self.name, in: engine)
     guard isAllowed(in: db) else { return false }
-    var references = LeaderReferences()
-    if db.database.index == 0 { references.update(from: db.database.engine) }
+    var rules = EffectRules()
+    if db.database.index == 0 { rules.update(from: db.database.engine) }
     try value.withKeyspaceBytes { json in
-      try key.withKeyspaceBytes { try references.check(json, at: $0, in: db.database) }
+      try key.withKeyspaceBytes { try rules.check(json, at: $0, in: db.database) }
     }
     var uncheckedIndexes: [Substring] = uniqueIndexes.split(separator: "; ")
     if let view: IndexView = IndexView(
-      db.database.engine, where: { $0.layout.name == collection && $0.layout.hasUniqueIndex }),
+      db.database.engine,
+      where: { $0.layout.name == collection && $0.layout.hasUniqueIndex && $0.schema is any NamedSchema }),
       db.database.index == 0, let id: [UInt8] = key.withKeyspaceBytes(view.set.layout.id)
     {
       do {
@@ -88,6 +89,11 @@ struct PutRecord: CustomCommand {
     if let index: Substring = uncheckedIndexes.first {
       throw TernError(line: "NOINDEX the leader cannot check the unique index \(index) for '\(key)'")
     }
+    if milliseconds > 0, db.database.index == 0, db.database.peek(key)?.hasExpiry == false {
+      try engine.derived.checks.checkRemoval(of: key.array, in: engine)
+    }
+    engine.derived.checks.isSuspended = key.withKeyspaceBytes(OwnKey.init) == nil
+    defer { engine.derived.checks.isSuspended = false }
     return try db.run(plain)
   }
 }

@@ -54,9 +54,15 @@ package struct CommitPump {
       let reservationRelease: Flight.Departure? = queue.reviewReservations()
       let maySend: Bool = allowsScripts || !queue.ready.contains { $0.entry?.forwarded?.runsScripts == true }
       let sendsNow: Bool = maySend && (!expectsMore || queue.hasFullBatch)
-      var departures: [Flight.Departure] = sendsNow ? queue.takeDepartures(holds) : []
+      var departures: [Flight.Departure] = sendsNow ? queue.takeDepartures(receiptNumber) : []
       if let reservationRelease { departures.insert(reservationRelease, at: 0) }
       return (departures, queue.leader)
+    }
+    if refusalReason == nil, case .at(let host, let port) = leader.address,
+      let lines: Flight.Departure = catalogLines(for: leader)
+    {
+      send(lines, to: ServerAddress(host: host, port: port), leader: leader)
+      if departures.isEmpty { core.endHostOperation() }
     }
     for departure in departures {
       switch refusalReason.map(NodeCore.LeaderAddress.unknown) ?? leader.address {
@@ -81,12 +87,22 @@ package struct CommitPump {
     return core.leaderAddress == .here || core.includes(position)
   }
 
-  /// Returns whether the key exists in this node's copy of the database.
-  func holds(_ key: Bytes, database: Int) -> Bool {
-    database < core.engine.databaseCount && core.engine.database(database).peek(key) != nil
+  /// See `ReceiptPool.Lookup`.
+  func receiptNumber(at key: Bytes, database: Int) -> Int64? {
+    database < core.engine.databaseCount ? Receipt.number(at: key, in: core.engine.database(database)) : nil
   }
 
   // MARK: when another node is the leader
+
+  /// The batch that adds this program's types to the catalog; nil if none is needed now. It goes ahead of the writes on
+  /// the same link, so that the leader knows their rules even if it lacks the types.
+  private func catalogLines(for leader: LeaderView) -> Flight.Departure? {
+    guard core.program.catalog?.takeMissingLines(in: core.engine).isEmpty == false, leader.dialect == .batches,
+      core.isConnectedToPrimary,
+      let entry: CommitEntry = CatalogKeeper.of(core)?.request(on: leader.link, now: driver.now, in: core.engine)
+    else { return nil }
+    return driver.withQueue { $0.unawaitedDeparture(of: [entry]) }
+  }
 
   private func storedVerdicts(of receipt: Receipt, in database: Int) -> [Verdict]? {
     guard core.isConnectedToPrimary, database < core.engine.databaseCount else { return nil }

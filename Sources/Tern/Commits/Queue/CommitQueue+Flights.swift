@@ -40,7 +40,7 @@ extension CommitQueue {
   // MARK: sending batches
 
   /// Returns the requests to send now: first the inquiries that are due, then new batches with all ready entries.
-  mutating func takeDepartures(_ holds: ReceiptPool.Lookup = { _, _ in false }) -> [Flight.Departure] {
+  mutating func takeDepartures(_ lookup: ReceiptPool.Lookup = { _, _ in nil }) -> [Flight.Departure] {
     var due: [Flight] = []
     for flight in flights where flight.inquiryTime ?? .max <= now {
       // If all calls of the flight have given up, nobody needs its receipt. The receipt might be large, so erase it.
@@ -71,7 +71,7 @@ extension CommitQueue {
       }
     }
     invariant(inquiryCount == 0 || hasDistinctReceipts, "no other batch can overwrite the receipt of an inquiry")
-    return due.map { departure(of: $0, holds: holds) }
+    return due.map { departure(of: $0, lookup: lookup) }
   }
 
   /// Returns whether a due inquiry is still worth sending. An inquiry that only erases a receipt is dropped when its
@@ -119,7 +119,7 @@ extension CommitQueue {
   }
 
   /// Builds the next request of a flight: its batch of entries, or an inquiry if the batch's answer was lost.
-  private mutating func departure(of flight: Flight, holds: ReceiptPool.Lookup) -> Flight.Departure {
+  private mutating func departure(of flight: Flight, lookup: ReceiptPool.Lookup) -> Flight.Departure {
     var batch = CommitBatch(sender: sender, entries: [])
     var times: (began: Int64, deadline: Int64) = (now, flight.erasesUntil ?? now)
     var wantsToken: Bool = false
@@ -134,7 +134,7 @@ extension CommitQueue {
     invariant(batch.entries.isEmpty || flight.receipt == nil, "a batch that may have been applied does not leave again")
     invariant(flight.lossReason == nil || flight.receipt != nil, "an inquiry has a receipt to ask for")
     if !batch.entries.isEmpty, leader.keepsReceipts, !flight.kind.asksForIDs {
-      flight.receipt = receipts.take(database: flight.kind.database, holds: holds)
+      flight.receipt = receipts.take(database: flight.kind.database, lookup: lookup)
     }
     let getsReceiptBeforeAnswer: Bool = !leader.isHere && leader.hasQuorum && leader.dialect == .batches
     flight.awaitsReceipt = getsReceiptBeforeAnswer && batch.entries.contains { !$0.footprint.keys.isEmpty }
@@ -151,7 +151,7 @@ extension CommitQueue {
 
   /// Creates a flight for a closure that has just run directly on this leader, so that the call waits for its commit
   /// like a call whose entry was sent. The caller must write the flight's receipt in the closure's transaction.
-  mutating func adopt(_ call: CommitCall, hasEffects: Bool, holds: ReceiptPool.Lookup) -> Flight.Departure {
+  mutating func adopt(_ call: CommitCall, hasEffects: Bool, lookup: ReceiptPool.Lookup) -> Flight.Departure {
     let flight = Flight(
       Flight.Kind(database: call.options.database, durability: call.options.durability, asksForIDs: false))
     invariant(call.isRunning, "a closure does not run while its entry is under way")
@@ -162,12 +162,12 @@ extension CommitQueue {
     flight.hasEffects = hasEffects
     let needsReceipt: Bool = hasEffects && leader.hasQuorum
     if needsReceipt {
-      flight.receipt = receipts.take(database: flight.kind.database, holds: holds)
+      flight.receipt = receipts.take(database: flight.kind.database, lookup: lookup)
     }
     flights.append(flight)
     reservations.use(for: call)
     leaveKeyQueue(call)
-    return departure(of: flight, holds: holds)
+    return departure(of: flight, lookup: lookup)
   }
 
   // MARK: handling answers

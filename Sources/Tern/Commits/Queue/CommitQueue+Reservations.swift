@@ -98,10 +98,14 @@ extension CommitQueue {
     for name in unused { reservations.byClaimName[name] = nil }
     if !reservations.isEmpty { reservations.review(by: now + CallTask.lateMilliseconds) }
     guard !unused.isEmpty, leader.dialect == .batches else { return nil }
-    // The release is best effort: no call waits for this flight, and it is not sent again if it is lost.
-    return Flight.Departure(
+    return unawaitedDeparture(of: unused.sorted().map(CommitEntry.init(releasingReservationOf:)))
+  }
+
+  /// A batch that no call waits for. It is not sent again if it is lost.
+  func unawaitedDeparture(of entries: [CommitEntry]) -> Flight.Departure {
+    Flight.Departure(
       flight: Flight(Flight.Kind(database: 0, durability: nil, asksForIDs: false)),
-      batch: CommitBatch(sender: sender, entries: unused.sorted().map(CommitEntry.init(releasingReservationOf:))),
+      batch: CommitBatch(sender: sender, entries: entries),
       wantsToken: false,
       times: (began: now - Self.releaseMillisecondsMax, deadline: now + Self.releaseMillisecondsMax))
   }

@@ -1,3 +1,4 @@
+internal import TernEngine
 internal import TernNode
 
 /// A *flight* is a batch of entries from the time it is sent to the leader until its outcome is known.
@@ -74,8 +75,9 @@ final class Flight: @unchecked Sendable {
 /// Hands out the receipt keys of one process. A key is reused after its flight has finished, so the process only needs
 /// as many keys as it has concurrent flights.
 struct ReceiptPool {
-  /// A function that returns whether a key exists in this instance's copy of a database.
-  typealias Lookup = (_ key: Bytes, _ database: Int) -> Bool
+  /// A function that returns the number in a receipt of this instance's copy of a database, or nil if there is none.
+  typealias Lookup = (_ key: Bytes, _ database: Int) -> Int64?
+  private static let flushMark: Bytes = Bytes(OwnKey.flushMark)
 
   private let name: String
   /// A hash of the process's name, by which the leader tells the reservations of different processes apart. It is sent
@@ -92,12 +94,13 @@ struct ReceiptPool {
   var idleKeys: [Bytes] { idle.map(\.key) }
 
   /// Returns the receipt for a new batch: an idle key with its next number, or else a new key.
-  mutating func take(database: Int, holds: Lookup) -> Receipt {
+  mutating func take(database: Int, lookup: Lookup) -> Receipt {
     let last: Receipt? = idle.popLast()
     if last == nil { count += 1 }
     let key: Bytes = last?.key ?? Bytes("\(Receipt.prefix)\(name):\(count)")
     var receipt = Receipt(key: key, number: (last?.number ?? 0) + 1)
-    receipt.replacesEarlier = last?.replacesEarlier == true && holds(key, database)
+    receipt.replacesEarlier = last?.replacesEarlier == true && lookup(key, database) != nil
+    if !receipt.replacesEarlier { receipt.lastFlush = Int(lookup(Self.flushMark, database) ?? 0) }
     return receipt
   }
 

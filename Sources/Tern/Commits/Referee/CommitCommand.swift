@@ -103,8 +103,8 @@ package enum CommitCommand {
     if !core.offersQuorum { _ = core.notePosition() }
     let referee: Referee = Referee.of(core)
     referee.expectRehearsals()
-    core.engine.derived.checks.isSuspended = true
-    defer { core.engine.derived.checks.isSuspended = false }
+    core.engine.derived.checks.servesProgram = true
+    defer { core.engine.derived.checks.servesProgram = false }
     core.engine.beginHostTransaction(isUndoable: false)
     defer { core.engine.commitHostTransaction() }
     return try referee.judge(batch, from: call.session, in: db).verdicts

@@ -36,7 +36,8 @@ extension Footprint {
   private static func holds(_ state: State, at name: Bytes, in db: borrowing Reader) -> Bool {
     switch state {
     case .absent: return db.database.peek(name) == nil
-    case .present, .unchanged: return db.database.peek(name) != nil
+    case .present: return db.database.peek(name)?.hasExpiry == false
+    case .unchanged: return db.database.peek(name) != nil
     case .field(let field, let value): return (try? db.hget(name, field: field)) == value
     case .string(let value, let expiry):
       guard let entry: Entry = db.database.peek(name), entry.type == .string else { return false }

@@ -13,10 +13,6 @@ internal import TernNode
 /// Each leadership has a new referee. The referee runs under the node's lock, inside a transaction that is never rolled
 /// back as a whole, so a failing entry does not undo the other entries of its batch.
 final class Referee {
-  /// Thrown when the leader cannot check a unique index on the sender's behalf, because the leader does not have that
-  /// index or cannot read the record.
-  private struct Unchecked: Error {}
-
   private unowned(unsafe) let core: NodeCore
   /// Identifies the leadership that this referee belongs to. At least one of the two values changes whenever the node
   /// follows another leader or its data are replaced.
@@ -28,7 +24,7 @@ final class Referee {
   /// instance.
   let session: Session = NestedCommands.programSession()
   @exclusivity(unchecked) private var scan: CommandScan = CommandScan()
-  @exclusivity(unchecked) private var references: LeaderReferences = LeaderReferences()
+  @exclusivity(unchecked) private var rules: EffectRules = EffectRules()
   /// The sweepers that remove old receipts, keyed by database number.
   private var sweepers: [Int: ReceiptSweeper] = [:]
   private var expectsRehearsals: Bool = false
@@ -66,9 +62,12 @@ final class Referee {
     if expectsRehearsals, isCurrent { journal.willTrim(to: offset) }
   }
 
-  /// Stores the verdicts in the receipt, and lets the sweeper remove receipts that have long been unused. It does
-  /// nothing if `receipt` is nil.
+  /// Stores the verdicts in the receipt, and lets the sweeper remove receipts that have long been unused. It also
+  /// adds this program's types to the catalog, so that no record is stored without them.
   func keep(_ verdicts: [Verdict], as receipt: Receipt?, in db: borrowing Writer) throws(TernError) {
+    if let change: CatalogChange = core.program.catalog?.takeMissingLines(in: core.engine), !change.isEmpty {
+      change.apply(in: core.engine)
+    }
     guard let receipt else { return }
     try receipt.write(verdicts, in: db)
     let start = UInt64(truncatingIfNeeded: sequences.term)
@@ -92,7 +91,7 @@ final class Referee {
     let commands = NestedCommands(core.engine, session)
     let changeCountBefore: Int64 = core.engine.dirty
     isJudging = true
-    references.update(from: core.engine)
+    rules.update(from: core.engine)
     journal.beginTransaction()
     sequences.beginBatch(batch.entries)
     verdicts.reserveCapacity(batch.entries.count)
@@ -110,7 +109,8 @@ final class Referee {
         verdicts.append(try judge(entry, as: name, commands: commands, in: db))
       } catch {
         reservations.release(name)
-        verdicts.append(error is Unchecked ? .unchecked : .failed(error as? TernError ?? TernError(ofCommand: error)))
+        verdicts.append(
+          error is EffectRules.Unchecked ? .unchecked : .failed(error as? TernError ?? TernError(ofCommand: error)))
       }
     }
     reservations.endBatch()
@@ -153,7 +153,9 @@ final class Referee {
     guard case .effects = entry.work else { return .applied(try run(entry, commands: commands, in: db)) }
     let now: Int64 = db.unixMilliseconds
     let reply: [UInt8] = try Rehearsal.replay(in: core.engine, at: entry.footprint.rehearsal?.time ?? .max) {
-      try apply(entry, commands: commands, in: db, now: now)
+      try EffectRules.askingSender(of: entry, in: core.engine) {
+        try apply(entry, commands: commands, in: db, now: now)
+      }
     }
     for use in entry.ids { sequences.markUsed(use, in: db) }
     return .applied(reply)
@@ -235,15 +237,6 @@ final class Referee {
       var replies: [UInt8] = []
       if let work: (Engine) throws -> Void = entry.localWork {
         try core.engine.runCustom(CommitCommand.name, for: nil) { try work(core.engine) }
-      } else if records.count == 1, let record = records.first,
-        case let deleted = references.targets(deletedBy: scan.arguments, in: db.database), !deleted.isEmpty
-      {
-        // An instance that does not know about references to a record deletes the record with a plain DEL, so the
-        // leader has to apply its own rules for those references.
-        try core.engine.runCustom(CommitCommand.name, for: commands.session) {
-          commands.run(record, scan.arguments, into: &replies)
-          try references.enforce(afterDeleting: deleted, by: entry, in: db)
-        }
       } else if records.contains(where: { $0.pointee.flags.contains(.runsScript) }), let notes = activeObstacleNotes {
         var requests: ArraySlice<KeyspaceRequest> = entry.forwarded?.commands[...] ?? []
         try forEachCommand(in: bytes) {
@@ -277,36 +270,40 @@ final class Referee {
     try entry.commands.withUnsafeBytes { bytes in
       let growth = GrowthGuard(core.engine)
       var reply: [UInt8] = []
-      func applyAll(in db: borrowing Writer) throws {
+      func applyAll(in db: borrowing Writer, checksEach: Bool = true) throws {
         var deleted: [RecordAddress] = []
         try forEachCommand(in: bytes) {
           let record: UnsafeMutablePointer<CommandRecord> = try commands.check(scan.arguments, isEffect: true)
           let isSetWithExpiry: Bool = scan.arguments.count == 5 && record.pointee.fullName == "set"
           if isSetWithExpiry, try storeOnceRecord(scan.arguments, of: entry, in: db, now: now) { return }
-          if commands.session.databaseIndex == 0, record.pointee.fullName == "set" {
-            try references.check(set: scan.arguments, in: db.database)
-            try checkUnique(scan.arguments, for: entry)
-          } else {
-            deleted += references.targets(deletedBy: scan.arguments, in: db.database)
-          }
+          let isChecked: Bool =
+            try checksEach && rules.check(scan.arguments, record, of: entry, noting: &deleted, in: db.database)
           reply.removeAll(keepingCapacity: true)
+          core.engine.derived.checks.isSuspended = isChecked
           commands.run(record, scan.arguments, into: &reply)
+          core.engine.derived.checks.isSuspended = false
           if reply.first == UInt8(ascii: "-") {
             throw CommandError(String(decoding: reply.dropFirst().dropLast(2), as: UTF8.self))
           }
         }
-        if !deleted.isEmpty { try references.enforce(afterDeleting: deleted, by: entry, in: db) }
+        if !deleted.isEmpty { try rules.enforce(afterDeleting: deleted, by: entry, in: db) }
         try growth.check()
       }
       // A single command is atomic by itself. It needs no savepoint for a rollback, unless the memory check or the
       // rules for references could still fail after it has run.
       let needsNoSavepoint: Bool =
         !growth.isFull && scan.read(bytes, at: 0) == bytes.count
-        && references.targets(deletedBy: scan.arguments, in: db.database).isEmpty
+        && rules.targets(deletedBy: scan.arguments, in: db.database).isEmpty
       if needsNoSavepoint {
         try applyAll(in: db)
       } else {
-        try core.engine.runCustom(CommitCommand.name, for: commands.session) { try applyAll(in: db) }
+        do {
+          try core.engine.runCustom(CommitCommand.name, for: commands.session) { try applyAll(in: db) }
+        } catch  where EffectRules.mayHoldAtEnd(error, of: entry) {
+          try core.engine.runCustom(CommitCommand.name, for: commands.session) {
+            try ClosureRun(core.engine).perform { try applyAll(in: db, checksEach: false) }
+          }
+        }
       }
       return entry.footprint.rehearsal == nil && reply.first == UInt8(ascii: "_") ? reply : []
     }
@@ -337,26 +334,6 @@ final class Referee {
     try db.set(
       key, Bytes(keyspaceBytes: set[2].buffer), expiresIn: .milliseconds(lifetime &+ now &- db.unixMilliseconds))
     return true
-  }
-
-  /// Throws if a SET would violate one of the leader's unique indexes, even if the sender has not declared that index.
-  /// Throws `Unchecked` if the sender relies on a unique index that the leader cannot check.
-  private func checkUnique(_ set: [ArgumentView], for entry: CommitEntry) throws {
-    let key: UnsafeRawBufferPointer = set[1].buffer
-    let view = IndexView(core.engine) { $0.layout.hasUniqueIndex && $0.layout.id(of: key) != nil }
-    guard view != nil || !entry.uniqueIndexes.isEmpty else { return }
-    guard let view, let id: [UInt8] = view.set.layout.id(of: key) else { throw Unchecked() }
-    let isOnlyIfAbsent: Bool = set.count > 3 && set[3].buffer.elementsEqual("NX".utf8)
-    if isOnlyIfAbsent, view.exists(key) { return }
-    if !entry.uniqueIndexes.isEmpty, (view.set.schema as? any NamedSchema)?.enforces(entry.uniqueIndexes) != true {
-      throw Unchecked()
-    }
-    do {
-      try view.checkUnique(Bytes(keyspaceBytes: set[2].buffer), id: id)
-    } catch is DocumentError {
-      // The leader's version of the program cannot read this record, so only the sender can check its unique values.
-      guard entry.uniqueIndexes.isEmpty else { throw Unchecked() }
-    }
   }
 }
 

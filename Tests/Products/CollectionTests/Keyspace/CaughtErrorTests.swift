@@ -29,7 +29,7 @@ private func countWrappingErrors(in db: borrowing Reader) throws -> Int {
 
 /// Makes the node build its indexes again, unless the transaction is undone.
 private func dropIndexes(in db: borrowing Writer) throws {
-  for _ in 0..<2 { _ = try db.command("SWAPDB", "0", "1") }
+  try db.forcing { for _ in 0..<2 { _ = try db.command("SWAPDB", "0", "1") } }
 }
 
 private struct Sell: CustomCommand {

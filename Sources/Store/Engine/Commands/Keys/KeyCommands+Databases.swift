@@ -1,6 +1,6 @@
 /// Commands about whole databases.
 extension KeyCommands {
-  static func size(_ call: Call) throws(CommandError) { call.reply.integer(call.database.count) }
+  static func size(_ call: Call) throws(CommandError) { call.reply.integer(call.database.checked.listedCount) }
 
   static func select(_ call: Call) throws(CommandError) {
     let session = call.session
@@ -21,12 +21,18 @@ extension KeyCommands {
   }
 
   static func flushDatabase(_ call: Call) throws(CommandError) {
-    call.database.removeAll(isLazy: try isLazyFlush(call))
+    let isLazy: Bool = try isLazyFlush(call)
+    call.engine.derived.checks.keepingOwnKeys(of: [call.database.index], for: call, in: call.engine) {
+      call.database.removeAll(isLazy: isLazy)
+    }
     call.reply.ok()
   }
 
   static func flushAll(_ call: Call) throws(CommandError) {
-    call.engine.removeAll(from: call.database, isLazy: try isLazyFlush(call))
+    let isLazy: Bool = try isLazyFlush(call)
+    call.engine.derived.checks.keepingOwnKeys(of: 0..<call.engine.databaseCount, for: call, in: call.engine) {
+      call.engine.removeAll(from: call.database, isLazy: isLazy)
+    }
     call.reply.ok()
     call.engine.delegate?.report(.flushedAll(call.session))
   }
@@ -39,7 +45,9 @@ extension KeyCommands {
     if first != second, min(first, second) == 0 {
       try call.engine.derived.checks.checkSwap(bringing: call.engine.database(max(first, second)), by: call)
     }
-    call.engine.swap(first, second, from: call.database)
+    call.engine.derived.checks.keepingOwnKeys(of: first == second ? [] : [first, second], for: call, in: call.engine) {
+      call.engine.swap(first, second, from: call.database)
+    }
     call.reply.ok()
   }
 

@@ -42,7 +42,9 @@ extension KeyCommands {
     if let given = pattern, given.count == 1, given[0] == UInt8(ascii: "*") { pattern = nil }
     let (next, keys) = call.database.scan(
       from: cursor, count: count,
-      matching: { key in pattern.map { Glob.matches($0, key, ignoringCase: false) } ?? true },
+      matching: { key in
+        OwnKey.isListed(key, by: pattern) && pattern.map { Glob.matches($0, key, ignoringCase: false) } ?? true
+      },
       ofType: type.map { name in { isNamed($0, name) } })
     call.reply.array(2)
     call.writeCursor(next)

@@ -30,7 +30,10 @@ struct KeyTable {
     var count = 0
     var expiryCount = 0
     /// Hashes in a layout for fields that expire.
-    var timedHashCount = 0
+    var timedHashCount: Int32 = 0
+    /// Keys that are receipts (`OwnKey`). Like the previous count, it is narrow because each large collection has a
+    /// state.
+    var receiptCount: Int32 = 0
     var segmentCount = 0
     /// A lower bound of the expiry times of hash fields, and the lowest time that the current search has passed
     /// (`.min`: there is no search, so its end sets no bound).
@@ -63,7 +66,8 @@ struct KeyTable {
 
   @inline(__always) var count: Int { state.pointee.count }
   @inline(__always) var expiryCount: Int { state.pointee.expiryCount }
-  @inline(__always) var timedHashCount: Int { state.pointee.timedHashCount }
+  @inline(__always) var timedHashCount: Int { Int(UInt32(bitPattern: state.pointee.timedHashCount)) }
+  @inline(__always) var receiptCount: Int { Int(state.pointee.receiptCount) }
 
   @inline(__always)
   func hash(_ key: UnsafeRawPointer, _ count: Int) -> UInt64 { state.pointee.hash(key, count) }
@@ -262,6 +266,7 @@ struct KeyTable {
   private func added(_ segment: Block, _ entry: Entry) {
     Self.addCounts(segment, entries: 1, expiries: 0)
     state.pointee.count &+= 1
+    if OwnKey.isReceipt(entry.keyBytes) { state.pointee.receiptCount &+= 1 }
     if entry.hasExpiry { noteExpiry(segment, old: false, new: entry) }
     if entry.holdsTimedFields { addTimedHash(segment, entry) }
   }
@@ -317,6 +322,7 @@ struct KeyTable {
     let hadExpiry = entry.hasExpiry
     Self.addCounts(position.segment, entries: -1, expiries: hadExpiry ? -1 : 0)
     state.pointee.count &-= 1
+    if state.pointee.receiptCount != 0, OwnKey.isReceipt(entry.keyBytes) { state.pointee.receiptCount &-= 1 }
     if hadExpiry { state.pointee.expiryCount &-= 1 }
     if entry.holdsTimedFields { state.pointee.timedHashCount &-= 1 }
     heap.discard(entry.block, .entry)

@@ -8,14 +8,17 @@ package struct KeyTree: @unchecked Sendable {
   package let expiryCount: Int
   /// Hashes with fields that expire.
   package let timedHashCount: Int
+  /// Keys that are receipts (`OwnKey`).
+  let receiptCount: Int
 
   package static let empty = KeyTree(root: nil, count: 0, expiryCount: 0)
 
-  init(root: Block?, count: Int, expiryCount: Int, timedHashCount: Int = 0) {
+  init(root: Block?, count: Int, expiryCount: Int, timedHashCount: Int = 0, receiptCount: Int = 0) {
     self.root = root
     self.count = count
     self.expiryCount = expiryCount
     self.timedHashCount = timedHashCount
+    self.receiptCount = receiptCount
   }
 
   /// The segment at `position`, and the position after it (nil at the end).
@@ -54,7 +57,9 @@ package struct KeyTree: @unchecked Sendable {
 
 extension KeyTable {
   var tree: KeyTree {
-    KeyTree(root: state.pointee.root, count: count, expiryCount: expiryCount, timedHashCount: timedHashCount)
+    KeyTree(
+      root: state.pointee.root, count: count, expiryCount: expiryCount, timedHashCount: timedHashCount,
+      receiptCount: receiptCount)
   }
 
   /// Takes the whole content away, O(1). The tree is the caller's, to be dismantled.
@@ -64,6 +69,7 @@ extension KeyTable {
       state.pointee.count = 0
       state.pointee.expiryCount = 0
       state.pointee.timedHashCount = 0
+      state.pointee.receiptCount = 0
       state.pointee.segmentCount = 0
       state.pointee.earliestFieldExpiry = .max
       state.pointee.walkedFieldExpiry = .min
