@@ -10,16 +10,18 @@ extension NodeServiceStore {
     }
   }
 
-  /// Some of the jobs that a queue or its lanes hold, in any state.
-  private static func sample(of queue: String, in db: borrowing Reader) -> [Bytes] {
+  /// Some of the jobs that a queue or its lanes hold, in any state; nil if none of them has ever numbered a job.
+  private static func sample(of queue: String, in db: borrowing Reader) -> [Bytes]? {
     var jobs: [Bytes] = []
-    for lane in Lanes.all(of: Bytes(queue)) where jobs.count < sampleSize {
+    var isUsed: Bool = false
+    for lane in Lanes.all(of: Bytes(queue)) where jobs.count < sampleSize && db.exists(JobKeys(lane).number) {
+      isUsed = true
       let key: Bytes = JobKeys(lane).data
       guard db.exists(key), let page: Reply = try? db.command("HSCAN", key, 0, "COUNT", sampleSize) else { continue }
       let fieldsAndValues: [Reply] = page[1].elements ?? []
       jobs += stride(from: 1, to: fieldsAndValues.count, by: 2).compactMap { fieldsAndValues[$0].bytes }
     }
-    return jobs
+    return isUsed ? jobs : nil
   }
 }
 

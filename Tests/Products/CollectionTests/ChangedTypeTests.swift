@@ -110,6 +110,30 @@ private struct Supplier: Record {
     try restarts.node([Client.self]).stop()
   }
 
+  @Test func `a rename is noticed when the old release has stored values after it`() async throws {
+    for renamed: any Record.Type in [RenamedField.Customer.self, Client.self] {
+      let restarts = try Restarts()
+      try await restarts.run(First.Customer.self) { store, _ in try await store.set("other", 1) }
+      try restarts.node([renamed]).stop()
+      try await restarts.run(First.Customer.self) { store, _ in try await store.records(First.Customer.self).insert(ada)
+      }
+      #expect(await failure { try restarts.node([renamed]).stop() }.contains("would not find"), "\(renamed)")
+    }
+  }
+
+  @Test func `a renamed field of a dictionary's values is noticed`() async throws {
+    struct Atlas: Record { var id: Int, places: [String: First.Customer.Address] }
+    struct NewAtlas: Record {
+      static let collectionName = "atlas"
+      var id: Int, places: [String: RenamedNestedField.Customer.Address]
+    }
+    let restarts = try Restarts()
+    try await restarts.run(Atlas.self) { store, _ in
+      try await store.records(Atlas.self).insert(Atlas(id: 1, places: ["home": .init(zip: "N1")]))
+    }
+    #expect(await failure { try restarts.node([NewAtlas.self]).stop() }.contains("'places.*.zip'"))
+  }
+
   @Test func `a type that is declared after the start throws instead`() async throws {
     let restarts = try await restarts(with: ada)
     let node = try restarts.node([])

@@ -36,6 +36,14 @@ import Testing
     #expect(try await office.clerks.count() == 1200)
   }
 
+  @Test func `a later parent with a lifetime stores nothing`() async throws {
+    let file = staff(replacing: [1200: "1200,n,,,,2999-01-01T00:00:00Z"]).split(separator: "\n").enumerated().map {
+      $0.offset == 0 ? $0.element + ",tern:expires" : $0.offset < 1200 ? $0.element + "," : $0.element
+    }
+    #expect(try office.load(file.joined(separator: "\n")).contains("'clerk:2' refers to 'clerk:1200'"))
+    #expect(try await office.clerks.count() == 0)
+  }
+
   @Test func `the first pass finds a conflict with a stored record`() async throws {
     try await office.clerks.insert(Clerk(id: 700, fullName: "old"))
     #expect(try office.load(staff()).hasPrefix("line 701: "))

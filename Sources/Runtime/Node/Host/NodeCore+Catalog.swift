@@ -19,6 +19,9 @@ package protocol CatalogKeeping: AnyObject {
 extension NodeCore {
   private static let offerMilliseconds: Int64 = 5000
 
+  /// Whether other instances share these data, and may run another release of the program.
+  package var hasPeers: Bool { quorum != nil || !status.isAlone }
+
   /// Called at each tick.
   func tickCatalog() {
     guard loading == nil, !engine.isExecutingTransaction else { return }

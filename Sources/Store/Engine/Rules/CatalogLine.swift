@@ -33,6 +33,11 @@ package struct CatalogLine: Hashable, Sendable {
     case field
     /// The path of a field that a program has given up on purpose.
     case removedField = "removed-field"
+    /// The name of a stored type that this one resembles, and whose values did not exist when this one was added. An
+    /// older release may store some later, so each start looks again.
+    case mayReplaceType = "may-replace-type"
+    /// The same for a field: the paths of the new one and of the old one.
+    case mayReplaceField = "may-replace-field"
     /// The fields of a unique index, as `CatalogRule.fields` has them.
     case unique
     /// The field, and the collection that it refers to.

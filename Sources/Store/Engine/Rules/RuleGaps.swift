@@ -13,7 +13,8 @@ package struct RuleGap: Sendable {
     return hasType
       ? "The data have the rule '\(rule.name)', which this program's type for '\(rule.collection)' lacks. Deploy the "
         + "\(collection.typeName) that declares it, or drop the rule with \(removal)"
-      : "This node lacks the type \(collection.typeName). Call records(\(collection.typeName).self) before it starts"
+      : "The leader lacks the type \(collection.typeName): "
+        + "call records(\(collection.typeName).self) before each node starts"
   }
 }
 

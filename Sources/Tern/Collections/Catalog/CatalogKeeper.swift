@@ -19,8 +19,10 @@ package final class CatalogKeeper: CatalogKeeping {
 
   private var types: [StoredType] = []
   private var searches: [EvidenceSearch] = []
-  /// The messages of the conflicts that the present data have disproven.
-  private var disproven: Set<String> = []
+  /// The messages of the conflicts for which the present data have no evidence.
+  private var dismissed: Set<String> = []
+  /// The `TypeConflict.reminder`s of those conflicts.
+  private var reminders: Set<CatalogLine> = []
   /// `RecordChecks.revision` and `DerivedData.generation` at the last comparison.
   @exclusivity(unchecked) private var compared: (revision: Int, generation: Int) = (0, 0)
   @exclusivity(unchecked) private var missing: CatalogChange = CatalogChange()
@@ -102,19 +104,23 @@ package final class CatalogKeeper: CatalogKeeping {
 
   private func restart(in engine: Engine) {
     let checks: RecordChecks = engine.derived.checks
-    if compared.generation != engine.derived.generation { disproven = [] }
+    if compared.generation != engine.derived.generation { dismissed = [] }
     compared = (checks.revision, engine.derived.generation)
     let conflicts: [TypeConflict] = types.flatMap {
       TypeConflict.all(of: $0, in: checks)
     }
-    searches = conflicts.filter { !disproven.contains($0.message) }.map(EvidenceSearch.init)
+    reminders.formIntersection(conflicts.compactMap(\.reminder))
+    searches = conflicts.filter { !dismissed.contains($0.message) }.map(EvidenceSearch.init)
     search(in: engine)
   }
 
   private func search(in engine: Engine) {
     for index in searches.indices { searches[index].step(in: engine) }
-    disproven.formUnion(searches.filter { $0.state == .disproven }.map(\.conflict.message))
-    searches.removeAll { $0.state == .disproven }
+    for search in searches where search.state == .unproven || search.state == .disproven {
+      dismissed.insert(search.conflict.message)
+      if search.state == .unproven, let line: CatalogLine = search.conflict.reminder { reminders.insert(line) }
+    }
+    searches.removeAll { dismissed.contains($0.conflict.message) }
     for search in searches where search.state == .proven && loggedMessages.insert(search.conflict.message).inserted {
       engine.delegate?.report(.log(.warning, search.conflict.message + "."))
     }
@@ -128,7 +134,7 @@ package final class CatalogKeeper: CatalogKeeping {
 
   private static func error(of search: EvidenceSearch) -> TernError {
     search.state == .proven
-      ? TernError(.configuration, search.conflict.message)
+      ? TernError(.configuration, search.conflict.message + (search.example.map { " (\($0))" } ?? ""))
       : TernError(.loading, "\(search.conflict.type.name) has changed, and is being compared with the stored data")
   }
 
@@ -136,11 +142,19 @@ package final class CatalogKeeper: CatalogKeeping {
     var added: Set<CatalogLine> = []
     var removed: Set<CatalogLine> = []
     for type in acceptedTypes {
-      added.formUnion(type.lines)
+      added.formUnion(type.lines + reminders.filter { $0.subject == type.subject })
       for line in stored.lines where line.subject == type.subject {
         if let rule = CatalogRule(line) {
           if type.removedRules.contains(rule.name) { removed.insert(line) }
           if type.rules.contains(rule) { assertedRules.insert(rule) }
+        } else if line.fact == .mayReplaceType {
+          // A program that declares both types has not renamed one into the other.
+          let isDeclared: Bool = types.contains {
+            $0.subject.kind == type.subject.kind && line.details == [$0.subject.name]
+          }
+          if isDeclared { removed.insert(line) }
+        } else if line.fact == .mayReplaceField {
+          if Set(type.fields.map(\.path)).isSuperset(of: line.details) { removed.insert(line) }
         } else if line.fact == .removedRule,
           let rule: CatalogRule = type.rules.first(where: { line.details == [$0.name] })
         {

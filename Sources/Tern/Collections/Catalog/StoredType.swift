@@ -4,8 +4,8 @@ internal import TernSharding
 
 /// A record type or a job type of this program, in the form that is compared with the catalog.
 package struct StoredType: Sendable {
-  /// Returns some of the jobs that are stored in the queue with this name.
-  package typealias JobSample = @Sendable (_ queue: String, _ db: borrowing Reader) -> [Bytes]
+  /// Returns some of the jobs that are stored in the queue with this name; nil if it has never had any.
+  package typealias JobSample = @Sendable (_ queue: String, _ db: borrowing Reader) -> [Bytes]?
 
   let subject: CatalogLine.Subject
   let version: Int
@@ -83,6 +83,9 @@ struct StoredField: Sendable {
   /// Without a limit, a type that contains itself would have endless paths.
   private static let depthMax: Int = 3
 
+  /// The part of a path that stands for each key of a dictionary.
+  static let anyKey: Substring = "*"
+
   /// `address.zip`. The elements of an array have no part of their own.
   let path: String
   /// `Int`, or `Date?` if the member may be missing.
@@ -95,12 +98,22 @@ struct StoredField: Sendable {
       let path: String = parent + column.name
       let own = StoredField(
         path: path, typeName: column.typeName + (column.hasDefault && !column.isOptional ? "?" : ""))
-      let element: Any.Type = (column.type as? any FieldContainer.Type)?.containedType ?? column.type
+      let entries: Any.Type? = (column.type as? any KeyedValues.Type)?.valueType
+      let element: Any.Type = entries ?? (column.type as? any FieldContainer.Type)?.containedType ?? column.type
       // A nested type with versions converts its old fields itself.
       guard depth < depthMax, !(element is any Versioned.Type), CodingKind(of: element) == .custom,
         let nested = element as? any Decodable.Type
       else { return [own] }
-      return [own] + all(of: nested, below: path + ".", depth: depth + 1)
+      return [own] + all(of: nested, below: path + (entries == nil ? "." : ".\(anyKey)."), depth: depth + 1)
     }
   }
+}
+
+/// A dictionary of any types.
+private protocol KeyedValues {
+  static var valueType: Any.Type { get }
+}
+
+extension Dictionary: KeyedValues {
+  fileprivate static var valueType: Any.Type { Value.self }
 }

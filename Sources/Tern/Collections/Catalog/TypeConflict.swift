@@ -19,15 +19,21 @@ struct TypeConflict {
   let evidence: Evidence
   /// Says what is wrong, and which line to add.
   let message: String
+  /// The line that keeps the question open if the data have no evidence yet.
+  var reminder: CatalogLine?
 
   static func all(of type: StoredType, in checks: RecordChecks) -> [TypeConflict] {
     let (stored, declared): (Catalog, Catalog) = (checks.stored, checks.declared)
     let known: [CatalogLine] = stored.lines.filter { $0.subject == type.subject }
     guard !known.isEmpty else { return renames(to: type, in: stored, declared: declared) }
+    let isUndecided: Bool = known.contains { $0.fact == .mayReplaceType }
+    let undecided: [TypeConflict] =
+      isUndecided
+      ? renames(to: type, in: stored, declared: declared).filter { $0.reminder.map(known.contains) == true } : []
     // A new version converts the old values itself.
     let lines: [CatalogLine] = known.filter { $0.version == type.version }
-    guard lines.contains(where: { $0.fact == .type }) else { return [] }
-    return renamedFields(of: type, lines: lines) + requiredFields(of: type, lines: lines)
+    guard lines.contains(where: { $0.fact == .type }) else { return undecided }
+    return undecided + renamedFields(of: type, lines: lines) + requiredFields(of: type, lines: lines)
       + replacedRules(of: type, lines: lines, gaps: checks.gaps.all)
   }
 
@@ -77,7 +83,7 @@ struct TypeConflict {
           \(type.name) would not find the \(values) that \(oldName) has stored as '\(other.name)'. If the type was \
           renamed, add `static let \(property) = "\(other.name)"` to it. If it is another type, declare \(oldName) \
           too, or add \(declaration("notRenamed(from: \"\(other.name)\")")) to \(type.name)
-          """)
+          """, reminder: type.line(.mayReplaceType, other.name))
     }
   }
 
@@ -86,18 +92,25 @@ struct TypeConflict {
     func parent(_ path: String) -> [Substring] { path.split(separator: ".").dropLast() }
     let (stored, removed): (Set<String>, Set<String>) = (paths(.field, in: lines), paths(.removedField, in: lines))
     let own: [String] = type.fields.map(\.path)
-    let added: [String] = own.filter { !stored.contains($0) && !removed.contains($0) }
-    return stored.subtracting(own).subtracting(removed).subtracting(type.names(.removedField)).sorted().compactMap {
-      old in
-      guard let new: String = added.first(where: { parent($0) == parent(old) }) else { return nil }
+    let gone: [String] = stored.subtracting(own).subtracting(removed).subtracting(type.names(.removedField)).sorted()
+    let pairs: [(old: String, new: String, hasSameType: Bool)] = gone.compactMap { old in
+      let siblings: [StoredField] = type.fields.filter { field in
+        let isNew: Bool = !stored.contains(field.path) && !removed.contains(field.path)
+        return isNew && parent(field.path) == parent(old)
+          || lines.contains(type.line(.mayReplaceField, field.path, old))
+      }
+      let twin: StoredField? = siblings.first { lines.contains(type.line(.field, old, $0.typeName)) }
+      return (twin ?? siblings.first).map { (old, $0.path, twin != nil) }
+    }
+    return (pairs.filter(\.hasSameType) + pairs.filter { !$0.hasSameType }).map { old, new, _ in
       let key: String = "case \(new.split(separator: ".").last ?? "") = \"\(old.split(separator: ".").last ?? "")\""
       return TypeConflict(
         type: type, evidence: .member(path: old),
         message: """
-          \(type.name) would not find the stored values of '\(old)', and has the new field '\(new)'. If the field was \
-          renamed, keep its old name with `\(key)` in CodingKeys. If it was removed on purpose, add \
+          \(type.name) would not find the stored values of '\(old)'. If '\(new)' is the new name of that field, add \
+          `\(key)` to its CodingKeys. If '\(old)' was removed on purpose, add \
           \(declaration("removedField(\"\(old)\")")) to \(type.name)
-          """)
+          """, reminder: type.line(.mayReplaceField, new, old))
     }
   }
 

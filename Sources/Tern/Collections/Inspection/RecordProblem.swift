@@ -25,7 +25,7 @@ extension RecordSchema {
     where hasReferences || !trees.isEmpty || layout.ids == .text {
       view.walk(source, batch: .max) { hit in
         guard let record: Value = everything.match(hit.value) else { return true }
-        var broken: [TernError] = (try? brokenReferences(of: record) { $0.withKeyspaceBytes(view.exists) }) ?? []
+        var broken: [TernError] = (try? brokenReferences(of: record) { $0.withKeyspaceBytes(view.lasts) }) ?? []
         if let stale: TernError = staleEntry(of: record, id: hit.id, inTrees: trees, of: view) { broken.append(stale) }
         if let twin: TernError = equalID(to: hit.id, in: view) { broken.append(twin) }
         found += broken.map { RecordProblem(key: layout.key(of: hit.id), error: $0) }

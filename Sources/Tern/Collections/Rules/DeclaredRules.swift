@@ -117,7 +117,7 @@ struct DeclaredRules: RecordRules {
     else { return }
     throw CommandError(
       "REFERENCE '\(printable(key.array))' cannot be removed or expire, because a record of '\(schema.layout.name)' "
-        + "refers to it. RECORDS DELETE applies the declared rules")
+        + "refers to it. To apply onDelete, use RECORDS DELETE or Swift")
   }
 }
 

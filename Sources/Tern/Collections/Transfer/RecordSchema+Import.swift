@@ -162,7 +162,9 @@ extension RecordSchema: ImportingSchema {
       stored = try encode(record, at: key, final: versions.final(for: db), replacing: row.overlaid(on: stored))
     }
     if batch.isFirstPass {
-      return .checked(try RowFindings(of: record, storedAs: stored, at: key, before: updated, self, batch, in: db))
+      var findings = try RowFindings(of: record, storedAs: stored, at: key, before: updated, self, batch, in: db)
+      if lifetime != nil { findings.noteLifetime() }
+      return .checked(findings)
     }
     try checkReferences(of: record, storedAs: stored, at: key, before: updated, line: row.line, &batch, in: db)
     if let old, old != stored {

@@ -48,6 +48,9 @@ struct RowFindings {
     if batch.match != nil { uniqueValues = [] }
   }
 
+  /// No row may refer to a record that expires, so its key gets a hash that no reference has.
+  mutating func noteLifetime() { key = key.map { ~$0 } }
+
   /// Its part of the reply to CHECK.
   func reply(line: Int) -> RESPValue {
     let references: [RESPValue] = missing.map { reference in
