@@ -193,6 +193,7 @@ private struct CountTickets: CustomCommand {
       for key in own { try db.set(key, "1", expiresIn: .seconds(1000)) }
       for i in 0..<100 { try db.set("cache:\(i)", "1", expiresIn: .seconds(2000)) }
     }
+    try await waitUntil("the catalog is stored") { try node.standalone().read { $0.exists("tern:catalog") } }
     let client = try TestClient(port: try #require(node.port))
     try client.expectOK("CONFIG", "SET", "maxmemory", "1")
     try await waitUntil("the other keys are evicted") {
