@@ -187,10 +187,10 @@ extension BackupTrial {
   }
 
   /// A staging system with production's arguments. It can only see that production is alive while that reaches the
-  /// store.
+  /// store, and once the listing shows that production has started again after a stop.
   private func addStranger() {
     guard isCalm, world.time > mountedAt, !judge.floor.isEmpty,
-      world.store.copy.catalog().newest?.tip?.isRelease == false
+      [world.store.copy, world.store].allSatisfy({ $0.catalog().newest?.tip?.isRelease == false })
     else { return }
     let node = ModelNode("stranger \(world.time)", in: world)
     let claims = world.chance(80) ? restore(node, from: world.store) : nil
